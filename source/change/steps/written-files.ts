@@ -6,15 +6,18 @@ import { isReadAsRoot } from '../../host/facts/account.ts';
 import { NEEDS_ROOT } from '../../host/facts/fact-gaps.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   checkOn,
   mergeIssues,
   onlyInPlan,
   uncheckedFor,
 } from '../checks/check.ts';
+import { protectedFileIssue } from '../checks/config/protected-files.ts';
 import { hostsWhere, lookUpHost } from '../checks/host-lookup.ts';
 import { endState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
@@ -34,6 +37,18 @@ export function writeError(facts: HostFacts | null, file: string): string | null
   return failure ? failure.error || 'it ran out of time' : null;
 }
 
+/** Says what keeps root from replacing a file. Other checks tell of a host that was not read as root. */
+function writeIssue(context: CheckContext, id: HostAddress, path: string): CheckIssue {
+  const { facts } = lookUpHost(context, id);
+  if (facts === null || !isReadAsRoot(facts)) return null;
+  const error = writeError(facts, path);
+  return mergeIssues([
+    protectedFileIssue(context, id, path),
+    error &&
+      msg`${displayPath(path)} on ${hostRef(id)} can't be replaced. A trial write beside it failed: “${error}”. Fix that first.`,
+  ]);
+}
+
 /** Checks by a trial that the files which these steps will replace can be written. */
 export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner): Check {
   const reads = fileSteps(steps).flatMap(({ on, file }) =>
@@ -47,12 +62,11 @@ export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner
         (facts) => !isReadAsRoot(facts),
       );
       const untried = uncheckedFor(withoutRoot.map((host) => ({ host, subject: 'writes', ...NEEDS_ROOT })));
-      if (reads.every(({ host }) => !lookUpHost(now, host).facts?.start.writeErrors)) return untried;
+      if (reads.every(({ host, writes }) => writeIssue(now, host, writes) === null)) return untried;
       const { steps: planned, context } = planSteps(now);
       const issues = fileSteps(planned).map(({ on, file }) => {
-        const error = writeError(lookUpHost(now, on).facts, file.path);
-        if (error === null || file.diff?.(context)?.lines.length === 0) return null;
-        return msg`${displayPath(file.path)} on ${hostRef(on)} can't be replaced. A trial write beside it failed: “${error}”. Fix that first.`;
+        const issue = file.diff ? writeIssue(now, on, file.path) : null;
+        return issue && file.diff?.(context)?.lines.length !== 0 ? issue : null;
       });
       return mergeIssues([...issues, untried]);
     }),

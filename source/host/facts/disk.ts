@@ -2,7 +2,7 @@ import { clean } from '../../base/text/clean.ts';
 import { type ProbeFields, parseInteger, splitFirstWord } from '../probe-fields.ts';
 import { drop } from './disguise.ts';
 import { defineFact } from './fact.ts';
-import { type Known, knownFact, UNREPORTED, unknownFact } from './known.ts';
+import { type Known, knownFact, knownIfParsed, UNREPORTED, unknownFact } from './known.ts';
 
 export type Disk = { readonly folder: string; readonly freeKib: number };
 
@@ -48,4 +48,31 @@ export const shortages = defineFact<readonly Shortage[]>({
     ),
   ifSilent: () => knownFact([]),
   restsOn: disk,
+});
+
+/** A file that not even root can replace, because of an attribute of its own or of its folder. */
+export type ProtectedFile = {
+  readonly path: string;
+  readonly attribute: 'immutable' | 'append-only';
+  readonly isOnFolder: boolean;
+};
+
+function parseProtectedFile(line: string): ProtectedFile | readonly [] {
+  const [, attribute, owner, path] =
+    /^(immutable|append-only) (file|folder) (\/.*)$/.exec(clean(line, 330)) ?? [];
+  return path
+    ? { path, attribute: attribute as ProtectedFile['attribute'], isOnFolder: owner === 'folder' }
+    : [];
+}
+
+/** Those among weave's unit, its drop-ins and its environment files. */
+export const protectedFiles = defineFact<readonly ProtectedFile[]>({
+  subject: 'attributes',
+  readWhen: 'change',
+  fields: { protected: drop, 'protected-known': drop },
+  example: ['protected-known yes'],
+  read: (fields) =>
+    knownIfParsed(
+      fields.first('protected-known') ? fields.all('protected').flatMap(parseProtectedFile) : null,
+    ),
 });

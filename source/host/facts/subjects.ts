@@ -22,6 +22,7 @@ export const GAP_SUBJECTS = {
   log: 'last start',
   trial: 'trial of the weave script',
   writes: 'trial write',
+  attributes: 'file attributes',
   units: 'units that depend on weave',
   proxy: "clients of weave's proxy",
   health: 'health of containers',

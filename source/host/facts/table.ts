@@ -2,7 +2,7 @@ import type { ProbeFields } from '../probe-fields.ts';
 import { applications } from './applications.ts';
 import { clock } from './clock.ts';
 import { containerNames, containers } from './containers.ts';
-import { disk, shortages } from './disk.ts';
+import { disk, protectedFiles, shortages } from './disk.ts';
 import { container, docker, images, leftovers } from './docker.ts';
 import { type Fact, readFact } from './fact.ts';
 import type { Known } from './known.ts';
@@ -40,6 +40,7 @@ export const factTable = {
   keptAdditions,
   job,
   applications,
+  protectedFiles,
 };
 
 export type FactName = keyof typeof factTable;

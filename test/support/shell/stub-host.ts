@@ -20,6 +20,7 @@ const USUAL = [
   'openssl',
   'printf',
   'rm',
+  'rmdir',
   'sed',
   'sh',
   'sha256sum',

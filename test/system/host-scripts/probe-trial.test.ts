@@ -228,3 +228,24 @@ it('cuts an error of 300 kB on the host', () => {
   const cut = expect.stringMatching(/^docker: bad ?$/);
   expect([trial, lastLine]).toMatchObject([known({ error: cut }), cut]);
 });
+
+describe('the attributes of the environment file', () => {
+  const refusing = (pattern: string) =>
+    `case $2 in ${pattern}) echo "rmdir: $2: Operation not permitted" ;; *) echo "rmdir: $2: Not a directory" ;; esac >&2; exit 1`;
+
+  it.each<[string, Texts, object]>([
+    ['none', {}, known([])],
+    ['append-only', { rmdir: refusing('*/env') }, known([{ attribute: 'append-only', isOnFolder: false }])],
+    [
+      'an append-only folder',
+      { rmdir: refusing('*') },
+      known([{ attribute: 'append-only', isOnFolder: true }]),
+    ],
+    ['an rmdir that fails in another way', { rmdir: 'exit 127' }, { known: false, reason: 'failed' }],
+    ['an account without root', { id: 'echo 1000' }, { known: false, reason: 'needs-root' }],
+  ])('%s', (_, stubs, expected) => {
+    const { protectedFiles, folder } = probe(stubs, {}, {});
+    expect(protectedFiles).toMatchObject(expected);
+    expect(existsSync(`${folder}/env`)).toBe(true);
+  });
+});

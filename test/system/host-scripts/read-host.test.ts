@@ -372,7 +372,13 @@ esac`,
   });
 
   it('reads only the routes while weave runs', () => {
-    expect(read({ stubs: stubs(others) })).toMatchObject({ ...notAsked, routes: { known: true } });
+    expect(read({ stubs: stubs(others) })).toMatchObject({
+      leftovers: { known: false },
+      leftBridge: { known: false },
+      fatalLogLines: [],
+      lastLine: null,
+      routes: { known: true },
+    });
     expect(
       log('docker')
         .map((call) => call.split(' ')[0])

@@ -38,6 +38,7 @@ import {
   predictable,
   warn,
 } from '../check.ts';
+import { protectedFileIssue } from '../config/protected-files.ts';
 import {
   acceptedAbsentPeers,
   checkHostFacts,
@@ -231,7 +232,11 @@ export const whyNotEditable = (
   if (state === 'unreadable')
     return inconclusive(msg`${path} on ${hostRef(id)} can't be read, or is not a text file.`);
   if (obstacle !== null) return msg`${path} on ${hostRef(id)} ${obstacle}. Edit it by hand.`;
-  return writable ? null : msg`${path} on ${hostRef(id)} can't be written. Is its folder read-only?`;
+  if (writable) return null;
+  const protection = mergeIssues([protectedFileIssue(context, id, path)]);
+  return protection?.level === 'block'
+    ? protection
+    : msg`${path} on ${hostRef(id)} can't be written. Is its folder read-only?`;
 };
 
 /** Checks that the host's environment file can be edited, and that it sets PEERS, unless the host `isAlone` so far. */

@@ -14,6 +14,7 @@
 environment_awk=$(cat ./probe/environment.awk)
 # The content of the files whose settings count for Docker and weave.
 env_text=
+regular_files=
 
 # read_file KIND PATH: begins the facts of a file, and sets $content to its first bytes and a dot.
 # Fails if the file is missing, or if this user may not look for it. For a change, it also prints the file as it is.
@@ -48,6 +49,7 @@ read_file() {
 
 # Prints what an edit of the file $real needs: mode, digest, and the content with its secrets.
 emit_file_content() {
+  if [ -n "$content" ]; then regular_files=$regular_files$real$nl; fi
   mode=$($sudo stat -c %a -- "$real") && emit file-mode "$mode"
   if can_access w "$real" && can_access w "${real%/*}/"; then emit file-writable yes; fi
   hash_file "$real"

@@ -58,6 +58,7 @@ emit_unit_files() {
   content=$($sudo head -c 65537 -- "$fragment"; printf .)
   [ ${#content} -le 65537 ] || return
   emit unit-path "$fragment"
+  regular_files=$regular_files$fragment$nl
   mode=$($sudo stat -L -c %a -- "$fragment") && emit unit-mode "$mode"
   # Sets $digest.
   hash_file "$fragment"
@@ -121,6 +122,7 @@ inspect() {
   if [ -n "$will_start" ]; then emit_images & fi
   if wants trial; then emit_weave_trial & fi
   emit_write_trials
+  emit_protected_files
   if wants starts || wants upgrade; then emit_iptables; fi
   # These two are in probe-extended.sh, as is emit_applications.
   if wants upgrade; then emit_upgrade; fi

@@ -3,6 +3,7 @@
 # Uses, besides common.sh and the arguments of probe.sh:
 #   $docker, $settings  the command that runs Docker, and the unit's variables for it (container.sh)
 #   $writes             the paths of `--write`, one on each line (probe.sh)
+#   $regular_files      the files that a change has read, one on each line (environment.sh, inspect.sh)
 
 # try_weave WORD: runs `weave WORD` with the unit's variables and no others. Prints its output, and then its exit code.
 try_weave() {
@@ -76,4 +77,32 @@ emit_write_trials() {
     emit write-failed "${error##*: }:$path"
   done
   unset IFS
+}
+
+# is_protected PATH...: whether an attribute keeps even root from deleting one of these. Sets $answer.
+# Many hosts have no lsattr, and opening a file for writing would wake whatever watches it. rmdir removes neither a
+# file nor the folder that holds one, and the kernel looks at the attributes before it notices that.
+is_protected() {
+  answer=$($sudo $timeout rmdir -- "$@" 2>&1)
+  contains "$answer" 'Operation not permitted'
+}
+
+# Prints which of $regular_files are immutable or append-only, or lie in such a folder.
+emit_protected_files() {
+  [ "$uid" = 0 ] || [ -n "$sudo" ] || { emit_unknown protected needs-root; return; }
+  IFS=$nl
+  set -- $regular_files
+  unset IFS
+  if [ $# -gt 0 ] && is_protected "$@"; then
+    for path do
+      is_protected "$path" || continue
+      if ! can_access w "$path"; then emit protected "immutable file $path"
+      elif ! can_access w "${path%/*}/"; then emit protected "immutable folder $path"
+      elif is_protected "${path%/*}/"; then emit protected "append-only folder $path"
+      else emit protected "append-only file $path"; fi
+    done
+  elif [ $# -gt 0 ]; then
+    case $answer in *'Not a directory'* | *'Read-only file system'*) ;; *) emit_unknown protected failed rmdir; return ;; esac
+  fi
+  emit protected-known yes
 }

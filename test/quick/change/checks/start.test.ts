@@ -114,6 +114,24 @@ it.each([
   expect(found.includes('block write-trial')).toBe(isBlocked);
 });
 
+it.each([
+  ['immutable', false, '/etc/sysconfig/weave', 'chattr -i /etc/sysconfig/weave'],
+  ['append-only', false, '/etc/sysconfig/weave', 'chattr -a /etc/sysconfig/weave'],
+  ['append-only', true, '/etc/sysconfig/weave', 'chattr -a /etc/sysconfig'],
+  ['immutable', false, '/etc/systemd/system/weave.service', undefined],
+] as const)(
+  'the plan of a removal with the attribute %s (on the folder: %s) of %s',
+  (attribute, isOnFolder, path, command) => {
+    const h3 = {
+      protectedFiles: known([{ path, attribute, isOnFolder }]),
+      ...file({ writable: command === undefined || attribute !== 'immutable' }),
+    };
+    const page = planPage(changeOf('remove-peer', five, 'h2'), world({ h3 })).join('\n');
+    expect(page.match(/chattr .*/g)?.join()).toBe(command);
+    expect(page).not.toContain('read-only');
+  },
+);
+
 it('runs no trial for a read-only console', () => {
   const remove = changeOf('remove-peer', five, 'h2');
   const asked = (isReadOnly: boolean) =>
