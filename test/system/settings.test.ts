@@ -1,12 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { hostRef, msg } from '../../source/base/text/message.ts';
 import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
+import type { Arguments } from '../../source/change/params.ts';
+import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { waitUntil } from '../../source/session/emitter.ts';
 import { environmentOf } from '../support/change/change-state.ts';
 import { addresses, begin, run } from '../support/change/change-test.ts';
+import type { MemorySite } from '../support/change/memory-site.ts';
 import { memoryTest } from '../support/change/memory-test.ts';
-import { anyWarning, editAll, files, ODD, request, restarts, running } from '../support/change/settings.ts';
+import {
+  anyWarning,
+  blocks,
+  editAll,
+  files,
+  ODD,
+  request,
+  restarts,
+  running,
+} from '../support/change/settings.ts';
 import { fullOnly } from '../support/runner/depth.ts';
 
 const { openSite, openConsole, drive, asked, confirm } = memoryTest();
@@ -165,4 +177,59 @@ it("postpones the dashboard's readings only while all peers restart", async () =
   };
   expect(await drive(change, anyWarning)).toMatchObject({ how: 'finished' });
   expect(seen).toEqual(['begun: restart is running', 'ended: restart is verifying']);
+});
+
+describe('a plan', () => {
+  const withOptions = (site: MemorySite) =>
+    editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '$OPTIONS $PEERS'));
+  it.each<[string, ChangeKind, Arguments, (site: MemorySite) => unknown, string]>([
+    [
+      'a peer that is away',
+      'password',
+      {},
+      (site) => site.demo.testbed.machine('h3').world.powerOff('h3'),
+      'It would keep the old password, and be cut off.',
+    ],
+    [
+      'the range in a variable of the site',
+      'set',
+      { settings: ['OPTIONS=--ipalloc-range 10.9.0.0/16'] },
+      withOptions,
+      'this changes --ipalloc-range',
+    ],
+    [
+      'the MTU in a variable of the site',
+      'set',
+      { settings: ['OPTIONS=--mtu 1300'] },
+      withOptions,
+      'Set WEAVE_MTU instead.',
+    ],
+    [
+      'an option that wins',
+      'set',
+      { settings: ['WEAVE_MTU=1300'] },
+      (site) =>
+        editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="--mtu 1400 ')),
+      'launched with --mtu, which wins over WEAVE_MTU',
+    ],
+    [
+      'a digit too many in the MTU',
+      'set',
+      { settings: ['WEAVE_MTU=13000'] },
+      () => {},
+      'warn An MTU of 13000 is too large',
+    ],
+    [
+      'a mistyped name',
+      'set',
+      { settings: ['WEAVE_MUT=1300'] },
+      () => {},
+      'warn Neither weave nor its unit reads WEAVE_MUT. Did you mean WEAVE_MTU?',
+    ],
+  ])('tells of %s', async (_, kind, args, prepare, expected) => {
+    const site = await openSite({ peers: 3 });
+    prepare(site);
+    expect(await blocks(openConsole(), kind, args)).toContain(expected);
+    expect(site.done).toEqual([]);
+  });
 });

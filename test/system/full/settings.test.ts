@@ -2,19 +2,15 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
-import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
 import { canRollBack } from '../../../source/change/engine/rollback.ts';
-import type { Arguments } from '../../../source/change/params.ts';
-import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import { waitUntil } from '../../../source/session/emitter.ts';
-import { withGoal } from '../../support/change/change-console.ts';
 import { asked, confirm, drive } from '../../support/change/change-driver.ts';
-import type { Site } from '../../support/change/change-site.ts';
 import { environmentOf } from '../../support/change/change-state.ts';
 import { addresses, begin, changeTest, resume, run, unfinished } from '../../support/change/change-test.ts';
 import {
   anyWarning,
+  blocks,
   editAll,
   files,
   machines,
@@ -29,21 +25,6 @@ import { textOf } from '../../support/plans/messages.ts';
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
 const [h1 = '', h2 = '', h3 = ''] = three;
-
-/** Returns the sentences that block the plan of a change. */
-const blocks = async (kind: ChangeKind, args: Arguments = {}): Promise<string> => {
-  const { service } = openConsole();
-  await service.prepare(null);
-  const plan = service.plan(await withGoal(service, request(kind, args)));
-  if (!plan.ok) return plan.why;
-  const { maintenance } = plan;
-  await waitUntil(maintenance, () => maintenance.snapshot().run.phases[0]?.phase !== 'checking' || null);
-  const open = currentUnresolvedChecks(maintenance.snapshot().run);
-  maintenance.send({ kind: 'pause' });
-  return open
-    .map(({ because, level, mandatory }) => `${level}${mandatory ? '!' : ''} ${textOf(because)}`)
-    .join('\n');
-};
 
 describe('password', () => {
   it('arrives byte for byte in private files, is in no log or command line, and is removed again by --off', async () => {
@@ -128,66 +109,13 @@ it('set gives the bridges another MTU, and the default again', async () => {
   expect(mtus()).toEqual(three.map(() => 1376));
 });
 
-describe('a plan', () => {
-  const withOptions = (site: Site) =>
-    editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '$OPTIONS $PEERS'));
-  it.each<[string, ChangeKind, Arguments, (site: Site) => unknown, string]>([
-    [
-      'a peer that is away',
-      'password',
-      {},
-      (site) => site.demo.testbed.machine('h3').world.powerOff('h3'),
-      'It would keep the old password, and be cut off.',
-    ],
-    [
-      'a password in the unit',
-      'password',
-      {},
-      (site) => editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '--password old $PEERS')),
-      'block! Weave on 127.77.0.11 127.77.0.12 127.77.0.13 would not get the change',
-    ],
-    [
-      'the range in a variable of the site',
-      'set',
-      { settings: ['OPTIONS=--ipalloc-range 10.9.0.0/16'] },
-      withOptions,
-      'this changes --ipalloc-range',
-    ],
-    [
-      'the MTU in a variable of the site',
-      'set',
-      { settings: ['OPTIONS=--mtu 1300'] },
-      withOptions,
-      'Set WEAVE_MTU instead.',
-    ],
-    [
-      'an option that wins',
-      'set',
-      { settings: ['WEAVE_MTU=1300'] },
-      (site) =>
-        editAll(site, hostPaths.environmentFile, (text) => text.replace('PEERS="', 'PEERS="--mtu 1400 ')),
-      'launched with --mtu, which wins over WEAVE_MTU',
-    ],
-    [
-      'a digit too many in the MTU',
-      'set',
-      { settings: ['WEAVE_MTU=13000'] },
-      () => {},
-      'warn An MTU of 13000 is too large',
-    ],
-    [
-      'a mistyped name',
-      'set',
-      { settings: ['WEAVE_MUT=1300'] },
-      () => {},
-      'warn Neither weave nor its unit reads WEAVE_MUT. Did you mean WEAVE_MTU?',
-    ],
-  ])('tells of %s', async (_, kind, args, prepare, expected) => {
-    const site = await openSite({ peers: 3 });
-    prepare(site);
-    expect(await blocks(kind, args)).toContain(expected);
-    expect(site.done).toEqual([]);
-  });
+it('the plan of a password tells of a password in the unit', async () => {
+  const site = await openSite({ peers: 3 });
+  editAll(site, hostPaths.unit, (text) => text.replace('$PEERS', '--password old $PEERS'));
+  expect(await blocks(openConsole(), 'password')).toContain(
+    'block! Weave on 127.77.0.11 127.77.0.12 127.77.0.13 would not get the change',
+  );
+  expect(site.done).toEqual([]);
 });
 
 it('create gives a new cluster the chosen range and a password', async () => {
