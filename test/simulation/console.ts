@@ -33,7 +33,7 @@ export type ConsoleParts = {
   /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
   readonly readsAuditLogs?: boolean;
   /** Whether it calls hosts by their labels, as a console with screens does. */
-  readonly hasLabels?: boolean;
+  readonly hasLabels?: true;
   readonly tapOf: (host: Host) => Tap;
   readonly onEntry?: (entry: JournalEntry) => void;
   /** Opens a journal that is kept, in place of `onEntry`. */
