@@ -123,7 +123,7 @@ export function buildView(
     isFresh: isFresh(ours),
     duplicates,
     missingInConfig,
-    ...separateOutdatedMarks(removed, returned, reports, roster.decisions.logs.finished),
+    ...separateOutdatedMarks(removed, returned, reports, roster.decisions.logs.finished, directory.ids),
     outside,
     elsewhere,
     change,

@@ -315,6 +315,11 @@ it.each([
     'plans add-peer',
   ],
   [
+    'an outdated mark that only a former peer has is no finding',
+    'seed 444 peers 4 two-networks literal colleague; seen:calm#1+0s hand-remove h4; seen:calm#2+0s die h1; seen:calm#3+0s reimage h1; seen:calm#3+20s add anna h1',
+    'Add h1: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

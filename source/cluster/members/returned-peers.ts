@@ -91,6 +91,7 @@ export function separateOutdatedMarks(
   running: readonly ReturnedPeer[],
   reports: readonly HostReport[],
   finished: readonly { readonly id: string }[],
+  members: readonly HostAddress[],
 ) {
   const outdatedMarks = lastRemovalPerPeer(marks).flatMap((mark): OutdatedMark | [] => {
     const isSettled = marks.every(
@@ -107,7 +108,14 @@ export function separateOutdatedMarks(
       : [];
   });
   const holds = (mark: RemovedPeer) => !outdatedMarks.some(({ name }) => name === mark.name);
-  return { removed: marks.filter(holds), returned: running.filter(holds), outdatedMarks };
+  // A refuted mark on a former peer is in nobody's way, and `sync` could not delete it.
+  const onMembers = outdatedMarks.flatMap((mark) => {
+    const marked = members.filter((id) =>
+      marks.some((one) => one.name === mark.name && one.marked.includes(id)),
+    );
+    return marked.length > 0 ? { ...mark, marked } : [];
+  });
+  return { removed: marks.filter(holds), returned: running.filter(holds), outdatedMarks: onMembers };
 }
 
 /** Whether this host is a removed peer that runs again with its old address data. */
