@@ -127,8 +127,10 @@ it.each([
       ...file({ writable: command === undefined || attribute !== 'immutable' }),
     };
     const page = planPage(changeOf('remove-peer', five, 'h2'), world({ h3 })).join('\n');
-    expect(page.match(/chattr .*/g)?.join()).toBe(command);
-    expect(page).not.toContain('read-only');
+    expect(page.match(/chattr .*/g)?.join(), '`filesCanBeWritten` must ask `protectedFileIssue`').toBe(
+      command,
+    );
+    expect(page, '`whyNotEditable` must ask `protectedFileIssue`').not.toContain('read-only');
   },
 );
 
