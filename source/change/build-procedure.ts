@@ -25,7 +25,15 @@ import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.t
 import { warningOfObservers } from './steps/observers.ts';
 import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
-import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
+import {
+  commandOf,
+  hostAddresses,
+  relyingOn,
+  requireHost,
+  type Step,
+  stepHosts,
+  stopsWeave,
+} from './steps/step.ts';
 import { withWayInChecks } from './steps/way-in.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 
@@ -61,11 +69,15 @@ const withExtendedPreCheck = (
   const [given, ...rest] = stepsOf(saved);
   if (!given) return [];
   const first = savingAbsentPeers(given);
+  const cutOff = rest
+    .filter((step) => stopsWeave(step) || commandOf(step)?.weave === 'resets')
+    .flatMap(stepHosts);
   // The saved state and the later steps rely on a reading of every host.
   const preCheck = {
     ...first,
     preconditions: [...first.preconditions, hostsFullyRead(hostAddresses(hosts))],
-    reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])],
+    // The plan says who is connected to the hosts that it cuts off.
+    reads: [...readsOn(hostAddresses(hosts)), ...readsOn(cutOff, 'sockets'), ...(first.reads ?? [])],
   };
   const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
   return [writesFiles ? withLookAhead(preCheck, rest, stepsOf) : preCheck, ...withFinalReadOfFiles(rest)];

@@ -16,6 +16,7 @@ export const APPLICATION_QUERIES = {
   START_PROPERTIES: DEPENDENCIES.startedBy.join('|'),
   NEED_PROPERTIES: [...DEPENDENCIES.requires, ...DEPENDENCIES.wants].join('|'),
   BOOT_TARGETS: BOOT_TARGETS.join(' '),
+  NETWORK_FORMAT: '{{.Id}} {{.State.Pid}} {{.HostConfig.NetworkMode}}',
   STATE_FORMAT: [
     '{{printf "%.12s" .ID}} {{.Name}} {{.State.Status}} {{.State.ExitCode}}',
     '{{.RestartCount}} {{.State.StartedAt}} {{.State.FinishedAt}}',

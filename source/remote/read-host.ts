@@ -100,6 +100,9 @@ const probeInput = (script: string, variables: Readonly<Record<string, string>>)
   return new Secret(assignments.join('') + script.replace(/^ +/gm, ''));
 };
 
+/** The extras whose code only `scripts/probe-extended.sh` has. */
+const EXTENDED: readonly Extra[] = ['upgrade', 'packages', 'applications', 'sockets'];
+
 const PROBE = probeInput(scripts.probe, PROBE_VARIABLES);
 const EXTENDED_PROBE = probeInput(scripts.probeExtended, { ...PROBE_VARIABLES, ...APPLICATION_QUERIES });
 
@@ -166,7 +169,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     name: options ? 'inspect' : 'probe',
     // The script comes on standard input. As an argument, it would be longer than an SSH packet may be.
     script: 'eval "$(cat)"',
-    input: options?.upgrade || options?.packages || options?.applications ? EXTENDED_PROBE : PROBE,
+    input: EXTENDED.some((extra) => options?.[extra]) ? EXTENDED_PROBE : PROBE,
     args: [
       argumentFor(peer, 'unit'),
       argumentFor(peer, 'environmentFile'),

@@ -55,11 +55,14 @@ import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: '
 import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
 import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' };
 import probeFirewallSimulateAwk from './scripts/probe/firewall-simulate.awk' with { type: 'text' };
+import probeHexAwk from './scripts/probe/hex.awk' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
 import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
 import probeScrubAwk from './scripts/probe/scrub.awk' with { type: 'text' };
+import probeSocketsAwk from './scripts/probe/sockets.awk' with { type: 'text' };
+import probeSockets from './scripts/probe/sockets.sh' with { type: 'text' };
 import probeStart from './scripts/probe/start.sh' with { type: 'text' };
 import probeTrial from './scripts/probe/trial.sh' with { type: 'text' };
 import probeUnitAwk from './scripts/probe/unit.awk' with { type: 'text' };
@@ -140,6 +143,9 @@ const includes = {
   'probe/firewall.awk': probeFirewallAwk,
   'probe/applications.awk': probeApplicationsAwk,
   'probe/applications.sh': probeApplications,
+  'probe/hex.awk': probeHexAwk,
+  'probe/sockets.awk': probeSocketsAwk,
+  'probe/sockets.sh': probeSockets,
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,

@@ -1,6 +1,8 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
+import { affectedBy } from '../affected/affected.ts';
+import { summarizeAffected } from '../affected/describe.ts';
 import { describeApplications } from '../applications/plan.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
@@ -14,7 +16,7 @@ import { describeLoss, describeTimeWithout, outagesOf } from './risks.ts';
 // These lines are never compared with a saved plan, and never repeat a question. A risk is the warning of a check instead.
 
 /** Returns the lines of a plan about one subject; none if there is nothing to say. */
-type Expectation = (run: Run, context: CheckContext) => readonly Message[];
+type Expectation = (run: Run, context: CheckContext, whereAll: string) => readonly Message[];
 
 /** Sums up the outages that end with a start of weave. The loss by a reset is a risk. */
 const passingOutages: Expectation = (run, context) => {
@@ -33,6 +35,11 @@ const passingOutages: Expectation = (run, context) => {
   });
 };
 
+const whoIsAffected: Expectation = (run, _, whereAll) => {
+  const affected = affectedBy(run);
+  return affected ? summarizeAffected(affected, whereAll) : [];
+};
+
 const applications: Expectation = ({ procedure: { steps, initialState, hosts } }, context) =>
   describeApplications(steps(initialState), hostAddresses(hosts), context);
 
@@ -40,10 +47,10 @@ const observers: Expectation = ({ procedure: { steps, initialState, leftOutObser
   describeLeftOutObservers(steps(initialState), leftOutObservers);
 
 /** The subjects, in the order of their lines. */
-const EXPECTATIONS: readonly Expectation[] = [passingOutages, applications, observers];
+const EXPECTATIONS: readonly Expectation[] = [passingOutages, whoIsAffected, applications, observers];
 
-/** Returns the lines of a plan that say what to expect. */
-export function expectedLines(run: Run): readonly Message[] {
+/** Returns the lines of a plan that say what to expect. `whereAll` names the place of the lists that they cut short. */
+export function expectedLines(run: Run, whereAll = 'The JSON of the plan'): readonly Message[] {
   const { context } = run;
-  return context === null ? [] : EXPECTATIONS.flatMap((describe) => describe(run, context));
+  return context === null ? [] : EXPECTATIONS.flatMap((describe) => describe(run, context, whereAll));
 }

@@ -140,7 +140,7 @@ export const planPanel = (run: Run, ticket: string | null, openFindings: readonl
   const lines = [
     line(`${fullTitle(run)}?`, { keep: true }),
     ...aboutLines(run).map((text) => line(text)),
-    ...expectedLines(run).map((text) => line(text, { label: EXPECTED_SIGN })),
+    ...expectedLines(run, 'The key v').map((text) => line(text, { label: EXPECTED_SIGN })),
     '',
     ...stepLines(run, tasks),
     '',

@@ -7,6 +7,7 @@ import { displayPath } from '../../host/files/unit-directives.ts';
 import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
+import { type Affected, affectedBy } from '../affected/affected.ts';
 import {
   type CheckContext,
   type CheckRecord,
@@ -122,6 +123,24 @@ function hostContent(run: Run, context: CheckContext, address: string): PlanCont
   };
 }
 
+function affectedContent(affected: Affected | null): Pick<PlanContent, 'affected'> {
+  if (affected === null) return {};
+  return {
+    affected: {
+      names: affected.soleNames.map(({ name, hosts, isInUse }) => ({
+        name,
+        hosts: [...hosts],
+        inUse: isInUse,
+      })),
+      connections: affected.connections.map(({ names, ...connection }) => ({
+        ...connection,
+        names: [...names],
+      })),
+      notChecked: affected.gaps.map(({ host, subject, because }) => ({ host, subject, because })),
+    },
+  };
+}
+
 /** Returns a plan as data, for a review and for the comparison before it is applied. */
 export const planContent = (procedure: Procedure, currentContext: CheckContext): PlanContent => {
   const run = plannedRun(procedure, currentContext);
@@ -146,6 +165,7 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
       const step = taskNumber(tasks, task) ?? null;
       return outagesOf(run, task.steps).map(({ hosts, lasts }) => ({ step, hosts: [...hosts], lasts }));
     }),
+    ...affectedContent(affectedBy(run)),
     checks: checks.map((result) => checkContent(run, result)),
     hosts: [...addresses].map((address) => hostContent(run, context, address)),
   };

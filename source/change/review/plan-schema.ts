@@ -48,6 +48,27 @@ const check = z.object({
     .describe('Whether it depends on the moment, as the warning about containers does. It is not compared'),
 });
 
+const affected = z.object({
+  names: z
+    .array(z.object({ name: text, hosts: texts, inUse: z.boolean() }))
+    .describe('The names in weaveDNS all of whose hosts lose the network at the same time'),
+  connections: z.array(
+    z.object({
+      host: text,
+      container: text,
+      names: texts,
+      direction: z.enum(['incoming', 'outgoing']),
+      protocol: z.enum(['tcp', 'udp']),
+      port: z.int().describe('The port of the listening end'),
+      count: z.int(),
+      remote: z
+        .object({ address: text, host: text.nullable(), container: text.nullable() })
+        .describe('The other end. An exposed address has no container, and an unknown one no host either'),
+    }),
+  ),
+  notChecked: z.array(z.object({ host: text, subject: text, because: text })),
+});
+
 const command = z.object({
   host: text,
   says: text
@@ -106,6 +127,9 @@ export const planSchema = z
       ),
     steps: z.array(step).describe('The steps that have something to do, in their order'),
     outages: z.array(outage).describe('The expected outages, in their order'),
+    affected: affected
+      .optional()
+      .describe('Who depended on the hosts whose weave is stopped, as the plan was made. It is not compared'),
     checks: z.array(check).describe('The results of the pre-check'),
     hosts: z.array(host).describe('The peers, and the other hosts of the change'),
     checksum: z

@@ -1,5 +1,6 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Clients, findClients } from '../world/clients.ts';
 import { addressNumber } from '../world/containers.ts';
 import type { Container, Host } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
@@ -23,6 +24,12 @@ const addressLines = (cidr: string): string => {
 const processText = ({ id, link, addresses }: Container): string =>
   `0::/system.slice/docker-${id}.scope\n${link === null ? '' : addresses.map(addressLines).join('')}`;
 
+function socketLines({ port, addresses }: Clients): string {
+  const own = `00000000:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  const connected = addresses.map((cidr) => `1: ${own} ${routeHex(addressNumber(cidr))}:C350 01\n`);
+  return `0: ${own} 00000000:0000 0A\n${connected.join('')}`;
+}
+
 /** Fakes `/proc` on a simulated host for the probe. Writes only what has changed. */
 export class ProcFiles {
   readonly #files: HostFiles;
@@ -45,14 +52,21 @@ export class ProcFiles {
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(packetPath.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(packetPath.conntrack.max));
-    // Docker itself tells the addresses of the plugin's containers.
     const processes = new Map<number, string>();
     for (const container of containers)
-      if (container.pid !== null && container.method !== 'plugin')
-        processes.set(container.pid, processText(container));
+      if (container.pid !== null) processes.set(container.pid, processText(container));
     for (const pid of this.#processes.keys()) if (!processes.has(pid)) this.#files.remove(`proc/${pid}`);
     for (const [pid, text] of processes) if (this.#processes.get(pid) !== text) this.#writeProcess(pid, text);
     this.#processes = processes;
+  }
+
+  /** Writes the TCP sockets of the containers that serve others. */
+  writeSockets(host: Host, hosts: readonly Host[]): void {
+    this.update(host);
+    for (const container of host.containers) {
+      const clients = findClients(hosts, host, container);
+      if (clients) writeFileSync(this.#files.path(`proc/${container.pid}/tcp`), socketLines(clients));
+    }
   }
 
   #set(place: string, value: string): void {

@@ -69,6 +69,8 @@ export const dockerPs: StandIn = (machine, args) => {
 
 const inspectFormats: Readonly<Record<string, (container: Listed, machine: Machine) => string>> = {
   [APPLICATION_QUERIES.STATE_FORMAT]: containerStateLine,
+  [APPLICATION_QUERIES.NETWORK_FORMAT]: ({ id, name, pid }) =>
+    `${id} ${pid ?? 0} ${name === 'weave' ? 'host' : 'default'}`,
   [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
   [NAME_SERVERS_FORMAT]: ({ id }) => `${id} 172.17.0.1,`,
   [CONTAINER_QUERIES.HOST_NAME_FORMAT]: ({ id, name, dnsNames }) => `${id} ${dnsNames?.[0] ?? name}.`,
@@ -79,6 +81,8 @@ const inspectFormats: Readonly<Record<string, (container: Listed, machine: Machi
 export const inspectContainers: StandIn = (machine, args) => {
   const print = inspectFormats[optionValue(args, '-f') ?? ''];
   if (print === undefined) return unknownCall('docker inspect', args);
+  if (optionValue(args, '-f') === APPLICATION_QUERIES.NETWORK_FORMAT)
+    machine.proc.writeSockets(machine.host, [...machine.world.hosts.values()]);
   const byId = new Map(
     listContainers(machine).flatMap((container) =>
       [shortId(container), container.name].map((key) => [key, print(container, machine)]),

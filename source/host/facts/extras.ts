@@ -13,5 +13,6 @@ export const EXTRAS = [
   'ssh', // The addresses at both ends of the SSH connection.
   'job', // The record of the host's last job.
   'applications', // The units around weave's, the clients of its proxy, and the health of containers.
+  'sockets', // Whom the containers are connected to.
 ] as const;
 export type Extra = (typeof EXTRAS)[number];

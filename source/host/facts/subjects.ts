@@ -26,6 +26,7 @@ export const GAP_SUBJECTS = {
   units: 'units that depend on weave',
   proxy: "clients of weave's proxy",
   health: 'health of containers',
+  connections: 'connections of containers',
   job: 'record of the restart',
 } as const;
 export type GapSubject = keyof typeof GAP_SUBJECTS;

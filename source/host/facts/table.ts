@@ -10,6 +10,7 @@ import { addresses, inUse, routes, sshPath } from './network.ts';
 import { bridge, firewall, iptables, leftBridge } from './path.ts';
 import { changes, job, keptAdditions, reclaimed, running } from './records.ts';
 import { scriptVersion, systemd, trial, upgrade } from './script.ts';
+import { sockets } from './sockets.ts';
 
 /** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
 export const factTable = {
@@ -41,6 +42,7 @@ export const factTable = {
   job,
   applications,
   protectedFiles,
+  sockets,
 };
 
 export type FactName = keyof typeof factTable;

@@ -4,6 +4,7 @@
 #   upgrade       the weave scripts and images of the host
 #   packages      the Docker that an update would install
 #   applications  the units around weave's, the clients of its proxy, and the health of containers
+#   sockets       whom the containers are connected to
 #
 # Arguments, output and exit code are those of probe.sh, which is included at the end and calls these functions.
 # They use its helpers and variables: $sudo and $long_timeout (command prefixes), $docker (the command), $weave (the
@@ -58,4 +59,5 @@ emit_docker_update() {
 }
 
 . ./probe/applications.sh
+. ./probe/sockets.sh
 . ./probe.sh

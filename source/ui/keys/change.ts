@@ -370,7 +370,7 @@ export const changeKeys: readonly KeyBinding[] = [
   {
     keys: ['v'],
     on: ['change'],
-    help: 'all checks',
+    help: 'all checks, and in a plan all who are affected',
     label: labelUntilEnded('checks'),
     run: runUpdate(toggleChecks),
   },

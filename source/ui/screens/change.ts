@@ -1,8 +1,11 @@
 import { plural } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import { type Prose, renderProse } from '../../base/text/render.ts';
+import { affectedBy } from '../../change/affected/affected.ts';
+import { listAffected } from '../../change/affected/describe.ts';
 import type { Panel } from '../../change/describe/panel.ts';
 import { fullTitle, runNames } from '../../change/describe/titles.ts';
+import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { proseForView } from '../../cluster/describe/names.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
@@ -48,6 +51,15 @@ function checkLines(change: ChangeState, columns: number): readonly Line[] {
   }
   if (checks.length === 0) lines.push(line('   none now'));
   return lines;
+}
+
+/** Draws all whom a plan affects. Later steps don't read that again. */
+function affectedLines({ run }: ChangeState, columns: number): readonly Line[] {
+  const affected = run.at === 0 ? affectedBy(withPlannedState(run)) : null;
+  const texts = affected ? listAffected(affected) : [];
+  if (texts.length === 0) return [];
+  const lines = texts.flatMap((text) => wrapWithLabel(' • ', renderProse(text, runNames(run)), columns));
+  return [line(' WHO IS AFFECTED', 'strong'), ...lines, blank];
 }
 
 /** Describes the finding that endangers the change, with its remedy; null if there is none. */
@@ -171,7 +183,10 @@ export function changeScreen(
     return createDrawing(withProgress(body), keyHints(context), { cut, subject });
   }
 
-  const checks = at.open === 'checks' ? checkLines(change, mainPaneWidth(columns)) : [];
+  const checks =
+    at.open === 'checks'
+      ? [affectedLines, checkLines].flatMap((draw) => draw(change, mainPaneWidth(columns)))
+      : [];
   // The list of checks replaces a pane that leaves it no room.
   const showsOnlyChecks = checks.length > 0 && room - paneHeight(pane) < roomForChecks;
   const collapsedPane: PaneContent = {

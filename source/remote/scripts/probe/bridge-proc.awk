@@ -1,7 +1,7 @@
 # Part of bridge.awk: finds the container and the weave addresses of a process, by reading /proc.
 # This needs neither Docker nor weave, so it works while they are stopped.
 #
-# Needs the variable `proc`, the path of /proc, and add_to_list and short_id from bridge-input.awk.
+# Needs the variable `proc`, the path of /proc, hex.awk, and add_to_list and short_id from bridge-input.awk.
 # Parameters after two blanks are local variables.
 
 # Returns the first line of a file, or "".
@@ -10,18 +10,6 @@ function first_line(file,  line) {
   getline line < file
   close(file)
   return line
-}
-
-# Returns the value of a hex digit, which is its position in the string. 0 is not found, which gives 0.
-function hex_digit(digit) { return index("123456789ABCDEF", digit) }
-
-# Returns the byte with the index `at` of a hex string, counted from 0.
-function hex_byte(hex, at) { return hex_digit(substr(hex, at * 2 + 1, 1)) * 16 + hex_digit(substr(hex, at * 2 + 2, 1)) }
-
-# Returns an IPv4 address in hex as a number. /proc/PID/net/route has addresses in the byte order of the processor.
-function hex_address(hex, is_reversed,  at, sum) {
-  for (at = 0; at < 4; at++) sum = sum * 256 + hex_byte(hex, is_reversed ? 3 - at : at)
-  return sum
 }
 
 # Returns the prefix length of a network of this size. It loops, since some builds of busybox have no logarithms.

@@ -13,10 +13,11 @@
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
 # empty, and $root is empty except in the demo.
 
+hex_awk=$(cat ./probe/hex.awk)
 bridge_proc_awk=$(cat ./probe/bridge-proc.awk)
 bridge_input_awk=$(cat ./probe/bridge-input.awk)
 bridge_awk=$(cat ./probe/bridge.awk)
-bridge_awk=$bridge_proc_awk$nl$bridge_input_awk$nl$bridge_awk
+bridge_awk=$hex_awk$nl$bridge_proc_awk$nl$bridge_input_awk$nl$bridge_awk
 containers_awk=$(cat ./probe/containers.awk)
 rules_awk=$(cat ./lib/rules.awk)
 firewall_simulate_awk=$(cat ./probe/firewall-simulate.awk)

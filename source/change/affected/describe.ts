@@ -1,0 +1,112 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts, plural } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { describeGaps } from '../../cluster/describe/gaps.ts';
+import type { Affected, AffectedConnection, RemoteEnd } from './affected.ts';
+
+/** How many containers in use, and how many of their clients or of the other names, a plan lists. */
+const MAX_USED = 2;
+const MAX_NAMED = 3;
+
+/** The most other ends that the whole list has for one container. JSON has all. */
+const MAX_DETAILED = 50;
+
+function listUpTo(items: readonly Message[], most: number): Message {
+  const shown = items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items;
+  return shown.length < 2
+    ? (shown[0] ?? '')
+    : msg`${joinMessages(shown.slice(0, -1), ', ')} and ${shown.at(-1)}`;
+}
+
+function describeEnd({ address, host, container }: RemoteEnd): Message {
+  if (host === null) return address;
+  return container === null ? msg`the host ${hostRef(host)}` : msg`${container} on ${hostRef(host)}`;
+}
+
+/** The connections of one container in one direction. */
+type Use = readonly [AffectedConnection, ...AffectedConnection[]];
+
+const usesIn = ({ connections }: Affected, way: AffectedConnection['direction']): readonly Use[] =>
+  groupsBy(
+    connections.filter(({ direction }) => direction === way),
+    ({ host, container }) => `${host} ${container}`,
+  );
+
+const listEnds = (use: Use, most: number): Message =>
+  listUpTo(
+    groupsBy(use, ({ remote }) => remote.address).map(([{ remote }]) => describeEnd(remote)),
+    most,
+  );
+
+function describeServer({ soleNames }: Affected, [{ host, container, names }]: Use): Message {
+  const [name] = names;
+  if (name === undefined) return msg`${container} on ${hostRef(host)}`;
+  const servers = soleNames.find((sole) => sole.name === name)?.hosts;
+  if (servers === undefined) return msg`${name} on ${hostRef(host)}, which another host also serves,`;
+  return servers.length === 1
+    ? msg`${name}, which only ${hostRef(host)} serves,`
+    : msg`${name} on ${hostRef(host)}`;
+}
+
+function describeSoleNames(
+  { hosts }: Affected,
+  names: readonly string[],
+  most: number,
+  isMore = false,
+): Message {
+  const count = isMore ? plural(names.length, 'more name') : plural(names.length, 'name');
+  return hosts.length === 1
+    ? msg`Only ${listHosts(hosts)} serves ${count}: ${listUpTo(names, most)}.`
+    : msg`No replica stays up for ${count}: ${listUpTo(names, most)}.`;
+}
+
+const ONE_MOMENT = "This is one moment's view: no connection doesn't prove that nobody needs a name.";
+
+/** Sums up who is affected in a few lines, however many there are. `whereAll` says how to see the whole list. */
+export function summarizeAffected(affected: Affected, whereAll: string): readonly Message[] {
+  const [used, using] = [usesIn(affected, 'incoming'), usesIn(affected, 'outgoing')];
+  const shown = used.slice(0, MAX_USED);
+  const said = shown.map(([{ names }]) => names[0]);
+  const otherNames = affected.soleNames.map(({ name }) => name).filter((name) => !said.includes(name));
+  const rest = [
+    used.length > shown.length ? `${plural(used.length - shown.length, 'more container')} in use` : [],
+    using.length > 0 ? `${plural(using.length, 'container')} connected to other hosts` : [],
+  ].flat();
+  const lines = [
+    ...shown.map((use) => msg`${describeServer(affected, use)} is in use by ${listEnds(use, MAX_NAMED)}.`),
+    ...(otherNames.length > 0
+      ? [describeSoleNames(affected, otherNames, MAX_NAMED, otherNames.length < affected.soleNames.length)]
+      : []),
+  ];
+  const gaps = describeGaps(affected.gaps);
+  if (lines.length === 0 && rest.length === 0) return gaps;
+  const more = rest.length > 0 ? `${whereAll} has all, with ${rest.join(' and ')}.` : `${whereAll} has all.`;
+  const isCut =
+    rest.length > 0 || otherNames.length > MAX_NAMED || shown.some((use) => use.length > MAX_NAMED);
+  const areAllRead = affected.gaps.every(({ subject }) => subject === 'names');
+  const moment =
+    used.length === 0 && areAllRead
+      ? "No client on another host is connected at this moment, which doesn't prove that nobody needs them."
+      : ONE_MOMENT;
+  return [...lines, isCut ? `${moment} ${more}` : moment, ...gaps];
+}
+
+const listPorts = (use: Use): string =>
+  [...new Set(use.map(({ port, protocol }) => `${port}/${protocol}`))].slice(0, MAX_NAMED * 2).join(' ');
+
+/** Lists all who are affected. */
+export function listAffected(affected: Affected): readonly Message[] {
+  const container = ([{ host, container: name }]: Use) => msg`${name} on ${hostRef(host)}`;
+  const names = affected.soleNames.map(({ name }) => name);
+  const lines = [
+    ...usesIn(affected, 'incoming').map((use) => {
+      const called = use[0].names.length > 0 ? ` (${listUpTo(use[0].names, MAX_NAMED)})` : '';
+      return msg`${container(use)}${called} is in use at ${listPorts(use)} by ${listEnds(use, MAX_DETAILED)}.`;
+    }),
+    ...usesIn(affected, 'outgoing').map(
+      (use) => msg`${container(use)} is connected to ${listEnds(use, MAX_DETAILED)}, at ${listPorts(use)}.`,
+    ),
+    ...(names.length > 0 ? [describeSoleNames(affected, names, MAX_DETAILED * 10)] : []),
+  ];
+  return [...lines, ...(lines.length > 0 ? [ONE_MOMENT] : []), ...describeGaps(affected.gaps)];
+}
