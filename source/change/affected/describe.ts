@@ -38,9 +38,12 @@ const listEnds = (use: Use, most: number): Message =>
     most,
   );
 
-function describeServer({ soleNames }: Affected, [{ host, container, names }]: Use): Message {
+const describeContainer = ([{ host, container }]: Use): Message => msg`${container} on ${hostRef(host)}`;
+
+function describeServer({ soleNames }: Affected, use: Use): Message {
+  const [{ host, names }] = use;
   const [name] = names;
-  if (name === undefined) return msg`${container} on ${hostRef(host)}`;
+  if (name === undefined) return describeContainer(use);
   const servers = soleNames.find((sole) => sole.name === name)?.hosts;
   if (servers === undefined) return msg`${name} on ${hostRef(host)}, which another host also serves,`;
   return servers.length === 1
@@ -66,14 +69,18 @@ const ONE_MOMENT = "This is one moment's view: no connection doesn't prove that 
 export function summarizeAffected(affected: Affected, whereAll: string): readonly Message[] {
   const [used, using] = [usesIn(affected, 'incoming'), usesIn(affected, 'outgoing')];
   const shown = used.slice(0, MAX_USED);
+  const shownClients = using.slice(0, MAX_USED - shown.length);
   const said = shown.map(([{ names }]) => names[0]);
   const otherNames = affected.soleNames.map(({ name }) => name).filter((name) => !said.includes(name));
   const rest = [
     used.length > shown.length ? `${plural(used.length - shown.length, 'more container')} in use` : [],
-    using.length > 0 ? `${plural(using.length, 'container')} connected to other hosts` : [],
+    using.length > shownClients.length
+      ? `${plural(using.length - shownClients.length, 'container')} connected to other hosts`
+      : [],
   ].flat();
   const lines = [
     ...shown.map((use) => msg`${describeServer(affected, use)} is in use by ${listEnds(use, MAX_NAMED)}.`),
+    ...shownClients.map((use) => msg`${describeContainer(use)} is connected to ${listEnds(use, MAX_NAMED)}.`),
     ...(otherNames.length > 0
       ? [describeSoleNames(affected, otherNames, MAX_NAMED, otherNames.length < affected.soleNames.length)]
       : []),
@@ -82,10 +89,12 @@ export function summarizeAffected(affected: Affected, whereAll: string): readonl
   if (lines.length === 0 && rest.length === 0) return gaps;
   const more = rest.length > 0 ? `${whereAll} has all, with ${rest.join(' and ')}.` : `${whereAll} has all.`;
   const isCut =
-    rest.length > 0 || otherNames.length > MAX_NAMED || shown.some((use) => use.length > MAX_NAMED);
+    rest.length > 0 ||
+    otherNames.length > MAX_NAMED ||
+    [...shown, ...shownClients].some((use) => use.length > MAX_NAMED);
   const areAllRead = affected.gaps.every(({ subject }) => subject === 'names');
   const moment =
-    used.length === 0 && areAllRead
+    affected.connections.length === 0 && areAllRead
       ? "No client on another host is connected at this moment, which doesn't prove that nobody needs them."
       : ONE_MOMENT;
   return [...lines, isCut ? `${moment} ${more}` : moment, ...gaps];
@@ -96,15 +105,15 @@ const listPorts = (use: Use): string =>
 
 /** Lists all who are affected. */
 export function listAffected(affected: Affected): readonly Message[] {
-  const container = ([{ host, container: name }]: Use) => msg`${name} on ${hostRef(host)}`;
   const names = affected.soleNames.map(({ name }) => name);
   const lines = [
     ...usesIn(affected, 'incoming').map((use) => {
       const called = use[0].names.length > 0 ? ` (${listUpTo(use[0].names, MAX_NAMED)})` : '';
-      return msg`${container(use)}${called} is in use at ${listPorts(use)} by ${listEnds(use, MAX_DETAILED)}.`;
+      return msg`${describeContainer(use)}${called} is in use at ${listPorts(use)} by ${listEnds(use, MAX_DETAILED)}.`;
     }),
     ...usesIn(affected, 'outgoing').map(
-      (use) => msg`${container(use)} is connected to ${listEnds(use, MAX_DETAILED)}, at ${listPorts(use)}.`,
+      (use) =>
+        msg`${describeContainer(use)} is connected to ${listEnds(use, MAX_DETAILED)}, at ${listPorts(use)}.`,
     ),
     ...(names.length > 0 ? [describeSoleNames(affected, names, MAX_DETAILED * 10)] : []),
   ];

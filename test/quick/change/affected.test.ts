@@ -79,7 +79,7 @@ describe('the plan of a removal says who is affected', () => {
       'its containers are clients themselves',
       open(socket(orders, '10.32.0.4', 'outgoing')),
       {},
-      [SOLE, `${NOBODY} v has all, with 1 container connected to other hosts.`],
+      ['app-1 on h3 is connected to billing on h1.', SOLE, MOMENT],
     ],
     [
       'the host of the other replica is stopped',

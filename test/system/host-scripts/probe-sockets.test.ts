@@ -63,6 +63,11 @@ it.each<[string, Process, string[]]>([
     { net: { udp: ['1: 0100200A:C350 0400200A:1FBD 01'] } },
     ['outgoing udp 8125 10.32.0.4 1'],
   ],
+  [
+    'a server that no longer listens',
+    { net: { tcp: [from('0400200A:C350')] } },
+    ['incoming tcp 5432 10.32.0.4 1'],
+  ],
   ['a connection that has closed', { net: { tcp: [LISTENS, from('0400200A:C350', '06')] } }, []],
   [
     'clients beyond a gateway, and on loopback',

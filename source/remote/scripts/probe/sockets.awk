@@ -48,7 +48,8 @@ function read_sockets(file, protocol,  line, field, own, other, address) {
 function count_sockets(id,  at, word, is_incoming, port, row) {
   for (at = 1; at <= opened; at++) {
     split(open[at], word, " ")
-    is_incoming = (word[1], word[2]) in listens
+    # A server may stop listening once it has a client. Linux gives clients the ports from 8000 in hex.
+    is_incoming = ((word[1], word[2]) in listens) || (word[2] ~ /^[0-7]/ && word[3] ~ /^[89A-F]/)
     port = word[is_incoming ? 2 : 3]
     row = id (is_incoming ? " in " : " out ") word[1] " " (hex_byte(port, 0) * 256 + hex_byte(port, 1)) " " word[4]
     if (!count[row]++) rows[++row_count] = row
