@@ -115,6 +115,10 @@ function gapsOf({ host, facts, listing }: Site, isStopped: boolean): readonly Ga
   return gaps.flatMap((gap) => (gap ? { ...gap, host } : []));
 }
 
+/** Returns the items for which `isFirst` holds before the others. */
+const first = <T>(items: readonly T[], isFirst: (item: T) => boolean): readonly T[] =>
+  items.toSorted((one, other) => Number(isFirst(other)) - Number(isFirst(one)));
+
 function connectionsOf(
   { host, facts, listing }: Site,
   remoteAt: (address: string) => RemoteEnd | undefined,
@@ -123,14 +127,11 @@ function connectionsOf(
   return (knownValue(facts?.sockets)?.open ?? []).flatMap(({ containerId, address, ...sockets }) => {
     const [container, remote] = [containers.get(containerId), remoteAt(address)];
     if (!container || !remote || remote.host === host) return [];
-    const names = (container.dnsNames ?? []).map((name) => name.toLowerCase());
+    const all = (container.dnsNames ?? []).map((name) => name.toLowerCase());
+    const names = first(all, (name) => !name.startsWith(`${container.name.toLowerCase()}.`));
     return { host, container: container.name, names, remote, ...sockets };
   });
 }
-
-/** Returns the items for which `isFirst` holds before the others. */
-const first = <T>(items: readonly T[], isFirst: (item: T) => boolean): readonly T[] =>
-  items.toSorted((one, other) => Number(isFirst(other)) - Number(isFirst(one)));
 
 /** Returns who is affected if each group of hosts loses the network at one time; null if no weave of theirs runs. */
 export function findAffected(

@@ -99,6 +99,19 @@ describe('the plan of a removal says who is affected', () => {
       {},
       [SOLE, MOMENT, 'Not checked on h3: connections of containers, because awk failed.'],
     ],
+    [
+      "a name that was chosen comes before the container's own",
+      {
+        containers: containersOf([{ ...orders, dnsNames: ['app-1.weave.local', 'orders.weave.local'] }]),
+        ...open(socket(orders, '10.32.0.4')),
+      },
+      {},
+      [
+        'orders.weave.local, which only h3 serves, is in use by billing on h1.',
+        'Only h3 serves 1 more name: app-1.weave.local.',
+        MOMENT,
+      ],
+    ],
     ['the host has no containers', { containers: containersOf([]) }, {}, []],
     ['its weave is stopped already', stoppedHost, {}, []],
   ])('%s', (_, h3, others, expected) => expect(linesOf(remove, worldWith(h3, others))).toEqual(expected));
