@@ -29,8 +29,8 @@ type ExecParts = LineRunnerParts & { readonly passwords: Passwords; readonly que
 type Sent = { readonly outcome: Outcome; readonly hasStarted?: boolean };
 
 /** Runs a short command line that finds out something about the account, such as its shell. */
-const runProbe = (runner: LineRunner, name: string, line: string, input = ''): Promise<Outcome> =>
-  runner.run({ name, timeout: 20_000 }, line, {
+const runProbe = (runner: LineRunner, line: string, input = ''): Promise<Outcome> =>
+  runner.run({ timeout: 20_000 }, line, {
     maxBytes: MAX_COMMAND_BYTES,
     onTimeout: 'kill',
     onStart: (channel) => void channel.end(input),
@@ -43,7 +43,7 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
   /** Finds out once whether the login shell is csh; undefined if the host didn't answer. */
   const detectCsh = async (): Promise<boolean | undefined> => {
     if (isCsh !== undefined) return isCsh;
-    const outcome = await runProbe(runner, 'echo', cshProbe.line);
+    const outcome = await runProbe(runner, cshProbe.line);
     if (outcome.kind === 'exited') isCsh = cshProbe.answer.test(outcome.stdout);
     return isCsh;
   };
@@ -87,7 +87,7 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
     try {
       line = bySudo ? sudoInput(command, password !== null) : commandLine(command, { sudo: false });
     } catch (error) {
-      const text = `\`${command.name}\` can't be sent to ${where}: ${(error as Error).message}.`;
+      const text = `The command can't be sent to ${where}: ${(error as Error).message}.`;
       return { outcome: { kind: 'unsent', why: createProblem('protocol', text) } };
     }
     if (bySudo) return sendBySudo(command, line, options, password);
@@ -138,9 +138,9 @@ export const createExec = (
     where,
     passwords,
     questions,
-    run: (line, input) => runProbe(runner, 'sudo', line, input),
+    run: (line, input) => runProbe(runner, line, input),
   });
-  const rights = createSudoRights((line) => runProbe(runner, 'sudo', line));
+  const rights = createSudoRights((line) => runProbe(runner, line));
   // false: no sudo. true: `sudo -n`. 'password': sudo gets a password.
   let sudoMode = sudoModeFor(peer);
 

@@ -28,7 +28,7 @@ export type LineRunnerParts = {
 const sessionRetryEvery = 200;
 const sessionRetryFor = 3_000;
 
-type CommandInfo = Pick<Command, 'name' | 'timeout' | 'measuresHost'>;
+type CommandInfo = Pick<Command, 'timeout' | 'measuresHost'>;
 
 /** A command line to run, and when the first attempt at it began. */
 type Request = {
@@ -85,7 +85,7 @@ export class LineRunner {
       }
       if (clock.now() - request.began > Math.min(sessionRetryFor, command.timeout / 2)) {
         timer.cancel();
-        const text = `${this.#noSessionFor(command)}: ${this.#openSessions} are open (MaxSessions).`;
+        const text = `${this.#noSession()}: ${this.#openSessions} are open (MaxSessions).`;
         return { kind: 'unsent', why: markAnswered(createProblem('refused', text)) };
       }
 
@@ -94,7 +94,7 @@ export class LineRunner {
       const other: Connection = via.connection === spare ? this.#connection : spare;
       const otherLogin = await Promise.race([other.open(), timer.expired]);
       if (otherLogin === 'timeout')
-        return this.#unsent('timeout', `${this.#noSessionFor(command)} ${this.#withinLimit(command)}.`);
+        return this.#unsent('timeout', `${this.#noSession()} ${this.#withinLimit(command)}.`);
       if (otherLogin.kind === 'open') via = { connection: other, client: otherLogin.client };
     }
   }
@@ -158,16 +158,12 @@ export class LineRunner {
     if (end === 'timeout') return this.#finishAfterTimeout(request, attempt);
 
     const { where } = this.#connection;
-    const name = `\`${request.command.name}\``;
     if (end === 'no-session' || end === 'forbidden')
-      return this.#unsent(
-        'no-shell',
-        `${where} does not let this account run commands; ${name} was not run.`,
-      );
+      return this.#unsent('no-shell', `${where} does not let this account run commands, so nothing was run.`);
     if (!attempt.isSent())
-      return this.#unsent('closed', `The SSH connection to ${where} was closed before ${name} was sent.`);
+      return this.#unsent('closed', `The SSH connection to ${where} was closed before the command was sent.`);
 
-    const text = `${where} closed the channel of ${name} without saying how it ended.`;
+    const text = `${where} closed the channel without saying how the command ended.`;
     const why = attempt.connection.lostBecause(attempt.client) ?? markAnswered(createProblem('closed', text));
     return { kind: 'lost', why: this.#markIfBehindJump(why), stdout: attempt.session.stdout() };
   }
@@ -177,14 +173,14 @@ export class LineRunner {
     if (options.onTimeout === 'leave' && !attempt.isSent()) {
       // ssh2 would send the command as soon as the server opens the session, however late that is.
       const text =
-        `${this.#noSessionFor(command)} ${withinLimit}. It was not run. ` +
+        `${this.#noSession()} ${withinLimit}, so the command was not run. ` +
         "The connection was closed, so that it won't be.";
       attempt.connection.drop(attempt.client, createProblem('timeout', text));
       return this.#unsent('timeout', text);
     }
 
     const { where } = this.#connection;
-    const text = `\`${command.name}\` on ${where} did not end ${withinLimit}; it may still run there.`;
+    const text = `The command on ${where} did not end ${withinLimit}; it may still run there.`;
     const problem = createProblem('timeout', text);
     const why = attempt.isSent() ? markAnswered(problem) : this.#markIfBehindJump(problem);
     return { kind: 'lost', why, stdout: attempt.session.stdout() };
@@ -204,8 +200,8 @@ export class LineRunner {
     return isBroken && this.#peer.jump.length > 0 ? { ...why, unasked: true } : why;
   }
 
-  #noSessionFor({ name }: CommandInfo): string {
-    return `${this.#connection.where} opened no session for \`${name}\``;
+  #noSession(): string {
+    return `${this.#connection.where} opened no SSH session`;
   }
 
   #withinLimit({ timeout }: CommandInfo): string {
