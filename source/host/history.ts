@@ -24,6 +24,8 @@ export type Contact = { readonly wall: number; readonly peer: PeerName; readonly
 
 /** What a host tells of its own past. All lists are oldest first, and all times are by the console's clock. */
 export type HostHistory = {
+  /** When a session last read `changes`, in ms since 1970. */
+  readonly auditReadAt?: number;
   /** Why the last attempt to read it failed. The parts are then those of an earlier attempt. */
   readonly problem?: string;
   /** What happened before the console connected. From then on it watches the links itself. */

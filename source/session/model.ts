@@ -57,6 +57,11 @@ export interface Session {
    */
   postponeReadings(): () => void;
   /**
+   * Leaves the journals of systemd and weave unread until the returned function is called. They cost a host as much as a
+   * reading, and only the dashboard and the timeline show them. The audit logs are still read.
+   */
+  pauseJournals(): () => void;
+  /**
    * Polls these hosts as often as members, until the returned function is called. Meanwhile every poll fetches weave's
    * report, instead of a summary that only confirms the last one.
    */

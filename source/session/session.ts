@@ -103,6 +103,8 @@ export const openSession = (parts: SessionParts): Session => {
   let traffic = parts.loadTraffic?.(inventory) ?? parts.lastTraffic ?? undefined;
   let trafficLoadedAt = clock.now();
   let isStopped = false;
+  /** Has one entry for each call of `pauseJournals` that is still in effect. */
+  const journalPauses = new Set<symbol>();
   /** The lock's last known state, and how often it has changed. Each time, the hosts' audit logs are read again. */
   const lock = { state: null as string | null, changes: 0 };
   const pollers = new Map<HostAddress, HostPoller>();
@@ -160,7 +162,8 @@ export const openSession = (parts: SessionParts): Session => {
     // Spares that became members were polled slowly until now.
     polling.pollNow(view.peers.map(({ id }) => id).filter((id) => isSpare(previous, id)));
     // Histories wait until the first readings are in, so that they don't delay the dashboard.
-    if (store.isSettled(view) && parts.history?.isWanted()) histories?.update(view, lock.changes);
+    if (store.isSettled(view) && parts.history?.isWanted())
+      histories?.update(view, lock.changes, { onlyAudit: journalPauses.size > 0 });
   };
 
   const onEvent = (event: HostEvent): void => {
@@ -204,6 +207,11 @@ export const openSession = (parts: SessionParts): Session => {
     },
     pollFast: polling.pollFast,
     postponeReadings: polling.postponeReadings,
+    pauseJournals: () => {
+      const pause = Symbol();
+      journalPauses.add(pause);
+      return () => void journalPauses.delete(pause);
+    },
     pollForChange: polling.pollForChange,
     readAgain: async (ids) => {
       const since = clock.now();

@@ -230,6 +230,9 @@ export function App(props: AppProps) {
   useLoginQuestions(ui, at, questions);
   // The prime screen shows live progress, so the hosts are polled faster while it is open.
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
+  // Reading the hosts' journals would slow the checks of a plan or change, whose screen has no timeline.
+  const showsOpenChange = baseScreen === 'change' && !changeSnapshot(maintenance.state)?.run.ended;
+  useEffect(() => (showsOpenChange ? session.pauseJournals() : undefined), [session, showsOpenChange]);
   useOpening(ui, props);
   useFollowChange(ui, at, changeSnapshot(maintenance.state));
   const { singleKey, refuseSeveral } = useKeys(ui);

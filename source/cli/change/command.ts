@@ -146,7 +146,7 @@ const openConsoleForChange = async (
   if (kind === primePeer.kind && (hosts.length === 0 || inventory.readOnly))
     return open({
       screen: 'prime',
-      id: hosts[0] === undefined ? null : await findTarget(kind, hosts[0], inventory),
+      id: hosts[0] === undefined ? null : await findTarget(kind, hosts[0], cluster),
     });
   // Without a host, `sync` shows how the hosts differ, and a person chooses the right one there.
   const choosesSyncSource = kind === syncConfig.kind && hosts.length === 0;
@@ -155,10 +155,10 @@ const openConsoleForChange = async (
   if (choosesSyncSource) return open({ screen: 'config' });
 
   // Reject unknown hosts before the console opens: first in the change's own arguments, then among its targets.
-  const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
+  const findHost = (name: string) => findTargetForConsole(kind, name, cluster);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
   // A half-done change can make this one look impossible, so a locked cluster opens anyway and shows its lock.
-  const named = await findHostsForConsole(typed, words, inventory, async (view, read) =>
+  const named = await findHostsForConsole(typed, words, cluster, async (view, read) =>
     isLocked(await readLock(inventory, view, read)),
   );
   return open({ screen: 'change', request: { kind, ...named, reason } });

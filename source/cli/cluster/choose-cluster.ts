@@ -13,7 +13,7 @@ import { findHostsNamed } from '../find/find-host.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts';
 import { configuredEntries, typedOptions, withNamedTarget } from './cluster-argument.ts';
-import { connect, printWaitNotice } from './connect.ts';
+import { connect, newSharedAnswers, printWaitNotice } from './connect.ts';
 
 // Turns a command line into the `Cluster` that the command works on. `chooseCluster` and `loadCluster` find it in the
 // config or by `--peers`. For a change such as adding a peer, `clusterForChange` then adjusts its list of hosts.
@@ -144,8 +144,10 @@ const waitForSshConfig = async (cluster: Cluster): Promise<Cluster> => {
 const withDiscoveredPeers = async (cluster: Cluster): Promise<Cluster> => {
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
-  const { parts: connection } = await connect(cluster.inventory);
+  const { sharedAnswers } = cluster;
+  const { parts: connection } = await connect(cluster.inventory, undefined, { sharedAnswers });
   const hostState = await pollHostOnce(host, connection.pollerOf(host)).finally(connection.close);
+  sharedAnswers?.remember([hostState]);
   const inventory = await cluster.discover(hostState);
   if (inventory === null) return cluster;
   // `discover` is removed, because a second discovery would drop any host that a change has added to the inventory.
@@ -160,7 +162,10 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
       `Which cluster? Add --cluster NAME: ${listClusterNames(choice.config.entries)}. ` +
         `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
     );
-  return withDiscoveredPeers(await waitForSshConfig(choice.cluster));
+  return withDiscoveredPeers({
+    ...(await waitForSshConfig(choice.cluster)),
+    sharedAnswers: newSharedAnswers(),
+  });
 };
 
 /** Returns the options for a change. If it creates a cluster and none is configured, its `hosts` become `--peers`. */
@@ -187,7 +192,7 @@ const addHostUnlessAlias = async (cluster: Cluster, word: string): Promise<Clust
   const extended = await addOrUpdateHost(cluster, word);
   const wasAlreadyListed = extended.inventory.hosts.length === cluster.inventory.hosts.length;
   if (wasAlreadyListed) return extended;
-  const [existingHost, secondMatch] = await findHostsNamed(host, cluster.inventory);
+  const [existingHost, secondMatch] = await findHostsNamed(host, cluster);
   if (existingHost === undefined) return extended;
   // The word is an alias, so no host is added. `admin@h1` still changes the login user of 10.0.0.11.
   const isAmbiguous = secondMatch !== undefined;

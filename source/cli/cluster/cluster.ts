@@ -16,6 +16,7 @@ import {
   withNewPeer,
 } from '../../host/inventory.ts';
 import type { PeerFinder } from '../../session/new-peers.ts';
+import type { SharedAnswers } from '../../session/polling/shared-answers.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { requireDestination } from './destination.ts';
 import { type Discovery, planLogins } from './discovery.ts';
@@ -31,6 +32,8 @@ type NewPeer = {
 
 /** The cluster that a command works on: its inventory of hosts, and functions to discover, add and save hosts. */
 export type Cluster = InventoryReading & {
+  /** What the hosts have just answered to this command, which its console begins with. */
+  readonly sharedAnswers?: SharedAnswers;
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
   /**

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { createIdentityStore } from '../../disk/known-peers.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import { createHostPoller } from '../../session/polling/host-poller.ts';
 import { pollOnce, verifyPeer } from '../../session/polling/poll-once.ts';
+import { createSharedAnswers, type SharedAnswers } from '../../session/polling/shared-answers.ts';
 import type { SessionParts } from '../../session/session.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { sudoQuestionsInTerminal } from '../console/ask-sudo.ts';
@@ -44,6 +45,14 @@ export const withWaitClock = <T>(text: string, work: Promise<T>): Promise<T> => 
   });
 };
 
+const newSalt = (): string => randomBytes(16).toString('hex');
+
+/** Creates the store by which the connections of one command spare the hosts a second probe. */
+export const newSharedAnswers = (): SharedAnswers => createSharedAnswers(systemClock, newSalt());
+
+/** The hosts of a cluster, and what they have just answered to the same command. */
+export type AskedHosts = { readonly inventory: Inventory; readonly sharedAnswers?: SharedAnswers };
+
 /**
  * Creates the SSH connections to the hosts of an inventory. Each logs in when it is first used, and the caller must end
  * them with `parts.close`. `questions` asks a person for passwords and host keys; without it nobody is asked, except by
@@ -52,7 +61,10 @@ export const withWaitClock = <T>(text: string, work: Promise<T>): Promise<T> => 
 export const connect = async (
   inventory: Inventory,
   questions?: Questions,
-  sudoQuestions?: Questions,
+  {
+    sudoQuestions,
+    sharedAnswers,
+  }: { readonly sudoQuestions?: Questions; readonly sharedAnswers?: SharedAnswers } = {},
 ): Promise<Connections> => {
   // Loaded late, because `--help` needs no ssh2.
   const { createFleet } = await import('../../ssh/fleet.ts');
@@ -67,13 +79,14 @@ export const connect = async (
     onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
   });
   // Secrets are compared between hosts by their salted digests, so all hosts get the same salt.
-  let cachedSalt: string | undefined;
-  const salt = () => (cachedSalt ??= randomBytes(16).toString('hex'));
+  let cachedSalt = sharedAnswers?.salt;
+  const salt = () => (cachedSalt ??= newSalt());
   return {
     parts: {
       inventory,
       clock: systemClock,
-      pollerOf: (peer, raw) => createHostPoller(fleet.reach(peer), peer, systemClock, salt, raw),
+      pollerOf: (peer, raw) =>
+        createHostPoller(fleet.reach(peer), peer, systemClock, salt, raw, sharedAnswers?.recall(peer)),
       // The copy in a rehearsal has the peer names of the real cluster.
       identityStore: inventory.copy ? undefined : createIdentityStore(),
       retryNow: fleet.retryNow,
@@ -86,7 +99,7 @@ export const connect = async (
 
 /** Connects for a test that needs root. In a terminal, it asks for sudo's password where that is needed. */
 export const connectForTest = (inventory: Inventory): Promise<Connections> =>
-  connect(inventory, undefined, sudoQuestionsInTerminal(inventory.hosts.length));
+  connect(inventory, undefined, { sudoQuestions: sudoQuestionsInTerminal(inventory.hosts.length) });
 
 /**
  * Returns a function that makes a host outside the inventory known to the connections, so that it can be
@@ -116,4 +129,17 @@ export const withPoll = async <T>(
   } finally {
     await parts.close();
   }
+};
+
+/** Like `withPoll`, but takes the answers that the command has just got, and keeps the new ones for it. */
+export const withSharedPoll = async <T>(
+  { inventory, sharedAnswers }: AskedHosts,
+  work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
+  ...wanted: readonly string[]
+): Promise<T> => {
+  const rememberAndWork: typeof work = (view, read) => {
+    sharedAnswers?.remember(allHosts(view));
+    return work(view, read);
+  };
+  return withPoll(await connect(inventory, undefined, { sharedAnswers }), rememberAndWork, ...wanted);
 };

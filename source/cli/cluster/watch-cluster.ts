@@ -125,9 +125,9 @@ export const watchCluster = async (
   cluster: Cluster,
   { faults, clusterOptions, connections: given }: WatchOptions,
 ): Promise<WatchedCluster> => {
-  const { inventory, save } = cluster;
+  const { inventory, save, sharedAnswers } = cluster;
   const questions = createQuestions();
-  const connections = given ?? (await connect(inventory, questions));
+  const connections = given ?? (await connect(inventory, questions, { sharedAnswers }));
   // Traffic tests are loaded from disk and saved there only for a real cluster. A snapshot brings its own.
   const isReal = clusterOptions !== null;
   // The hosts' history is read only once a console opens: the overview shows no timeline, and a snapshot stores it.

@@ -10,10 +10,10 @@ import { findOldNames } from '../../cluster/identity/old-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { type Connections, withPoll, withWaitClock } from '../cluster/connect.ts';
+import { type AskedHosts, type Connections, withSharedPoll, withWaitClock } from '../cluster/connect.ts';
 
 // Turns the words by which a command line names hosts into their addresses. The `resolve` functions look a word up in
-// a given view of the cluster. The `find` functions first get a view from `withPoll`, and pass it the words so that it
+// a given view of the cluster. The `find` functions first get a view from `withSharedPoll`, and pass it the words so that it
 // also waits for the named hosts if they are not members.
 
 /**
@@ -118,19 +118,21 @@ const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
  * Resolves the target of a change, and polls the cluster for that unless `word` is a configured address. Throws
  * UsageProblem.
  */
-export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> => {
+export const findTarget = async (kind: ChangeKind, word: string, cluster: AskedHosts): Promise<string> => {
+  const { inventory } = cluster;
   if (isConfiguredAddress(word, inventory)) return word;
-  return withPoll(inventory, (view) => resolveTarget(kind, word, inventory, view), word);
+  return withSharedPoll(cluster, (view) => resolveTarget(kind, word, inventory, view), word);
 };
 
 /**
  * Resolves the target of a change like `findTarget`, but returns `word` unresolved if the login to any host failed at
  * authentication or at the host key. The console then asks the login questions and calls `resolveTargetInConsole`.
  */
-export const findTargetForConsole: typeof findTarget = async (kind, word, inventory) => {
+export const findTargetForConsole: typeof findTarget = async (kind, word, cluster) => {
+  const { inventory } = cluster;
   const resolve = (view: ClusterView) =>
     needsLogin(view) ? word : resolveTarget(kind, word, inventory, view);
-  return isConfiguredAddress(word, inventory) ? word : withPoll(inventory, resolve, word);
+  return isConfiguredAddress(word, inventory) ? word : withSharedPoll(cluster, resolve, word);
 };
 
 /**
@@ -140,9 +142,10 @@ export const findTargetForConsole: typeof findTarget = async (kind, word, invent
 export const findHostsForConsole = async (
   { kind, args }: { readonly kind: ChangeKind; readonly args: Arguments },
   words: readonly string[],
-  inventory: Inventory,
+  cluster: AskedHosts,
   isLocked: (view: ClusterView, read: Connections['read']) => Promise<boolean>,
 ): Promise<NamedHosts & { readonly args: Arguments }> => {
+  const { inventory } = cluster;
   const [first, ...more] = words;
   if (first === undefined) return { target: null, args };
   if (more.length === 0 && isConfiguredAddress(first, inventory)) return { target: first, args };
@@ -156,7 +159,7 @@ export const findHostsForConsole = async (
     if (why !== null && !(await isLocked(view, read))) throw new UsageProblem(why);
     return { ...hosts, args: withImpliedArguments(kind, words, args, view) };
   };
-  return withWaitClock('Reading the hosts', withPoll(inventory, resolveAll, ...words));
+  return withWaitClock('Reading the hosts', withSharedPoll(cluster, resolveAll, ...words));
 };
 
 /** Resolves a target that `findTargetForConsole` has left open, from the model of the console. Throws UsageProblem. */
@@ -167,10 +170,11 @@ export const resolveTargetInConsole = (kind: ChangeKind, word: string, { invento
  * Returns the hosts of the cluster that have this name, or this address to log in to. For a name, it polls
  * the cluster.
  */
-export const findHostsNamed = async (word: string, inventory: Inventory): Promise<readonly HostConfig[]> => {
+export const findHostsNamed = async (word: string, cluster: AskedHosts): Promise<readonly HostConfig[]> => {
+  const { inventory } = cluster;
   const isLoginOfSomeRoute = inventory.hosts.some(({ routes }) =>
     routes?.some(({ login }) => login.host === word),
   );
   if (isIp(word) && !isLoginOfSomeRoute) return inventory.hosts.filter(({ host }) => host === word);
-  return withPoll(inventory, (view) => hostsNamed(word, inventory.hosts, view), word);
+  return withSharedPoll(cluster, (view) => hostsNamed(word, inventory.hosts, view), word);
 };

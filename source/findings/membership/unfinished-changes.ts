@@ -53,7 +53,10 @@ function supersedes(other: LockNote, change: NextChange): boolean {
 
 /** Returns the changes that have ended early, and that no later one has finished. */
 function findAbandonedChanges({ peers, roster }: FindingContext): readonly AbandonedChange[] {
-  const wall = Math.max(0, ...peers.map(({ host }) => host.history?.past?.readAt ?? 0));
+  const wall = Math.max(
+    0,
+    ...peers.map(({ host: { history } }) => history?.past?.readAt ?? history?.auditReadAt ?? 0),
+  );
   const locate = (word: string) => roster.decisions.hostsByWord.get(word) ?? word;
   const logs = peers.map(({ host: { history } }) => (history ? parseAuditLog(history) : []));
   const order = orderChanges(logs);

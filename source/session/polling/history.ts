@@ -53,7 +53,7 @@ type PartKeys = Readonly<Record<HistoryPart, string>>;
 /** The last request for a host's history. */
 type LastRequest = {
   /** The keys at that time; null if all parts must be read again. */
-  keys: PartKeys | null;
+  keys: Partial<PartKeys> | null;
   /** The earliest time of the next request; infinite while this one is under way. */
   notBefore: Millis;
 };
@@ -76,7 +76,8 @@ const partKeys = (
 
 /**
  * Keeps the histories of the members up to date: it reads each once, and later only the parts that have changed. Call
- * `update` with each new view, and with how often the lock has changed hands. `emit` gets the parts that were read.
+ * `update` with each new view, and with how often the lock has changed hands. With `onlyAudit`, the other parts wait.
+ * `emit` gets the parts that were read.
  */
 export const watchHistories = (
   read: HistoryReader,
@@ -90,9 +91,13 @@ export const watchHistories = (
   const startedAt = clock.now();
   let isStopped = false;
 
-  const refresh = (host: HostState, reading: FactsReading, keys: PartKeys): void => {
+  const withAuditTime = (history: HostHistory): HostHistory =>
+    history.changes ? { ...history, auditReadAt: clock.wall() } : history;
+
+  const refresh = (host: HostState, reading: FactsReading, current: PartKeys, onlyAudit?: boolean): void => {
     const id = host.peer.address;
     const before = lastRequests.get(id);
+    const keys = onlyAudit ? { ...before?.keys, changes: current.changes } : current;
     const parts = historyParts.filter((part) => keys[part] !== before?.keys?.[part]);
     if (parts.length === 0 || clock.now() < (before?.notBefore ?? 0)) return;
     const request: LastRequest = { keys, notBefore: Number.POSITIVE_INFINITY };
@@ -102,7 +107,7 @@ export const watchHistories = (
       const history = await read(host.peer, reading, parts);
       if (history.problem !== undefined) request.keys = null;
       request.notBefore = clock.now() + (history.problem === undefined ? minGap : retryGap);
-      if (!isStopped) emit(id, history);
+      if (!isStopped) emit(id, withAuditTime(history));
     });
   };
 
@@ -118,7 +123,11 @@ export const watchHistories = (
   };
 
   return {
-    update: ({ peers }: ClusterView, lockChanges: number): void => {
+    update: (
+      { peers }: ClusterView,
+      lockChanges: number,
+      { onlyAudit }: { readonly onlyAudit?: boolean } = {},
+    ): void => {
       let hostsWithLog = 0;
       for (const { id, host } of peers) {
         const reading = currentReading(host);
@@ -130,7 +139,7 @@ export const watchHistories = (
         const isLogUnreadable = host.history?.changes?.known === false;
         updateAuditKey(id, isLogUnreadable ? null : hostsWithLog, lockChanges);
         if (!isLogUnreadable) hostsWithLog += 1;
-        refresh(host, reading, partKeys(host, reading, auditKeys.get(id)));
+        refresh(host, reading, partKeys(host, reading, auditKeys.get(id)), onlyAudit);
       }
     },
     stop: (): void => {

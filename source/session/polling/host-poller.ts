@@ -18,6 +18,7 @@ import { readHost, readHostLog } from '../read-host.ts';
 import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
 import { createFileWatch } from './file-watch.ts';
 import type { HostPoller } from './polling.ts';
+import type { FirstAnswers } from './shared-answers.ts';
 
 // Weave can answer in three sizes: its full report, a short report with only the fields that the console reads, and a
 // summary, which is just enough to tell that the last report still holds. The poller asks for the smallest it can.
@@ -83,7 +84,8 @@ export type RawAnswers = { report: string; facts: string };
 
 /**
  * Creates the poller of one host. It asks weave's status port first, and falls back to curl on the host. `salt` must be
- * the same for all hosts of a session, since secrets are compared by their salted digests.
+ * the same for all hosts of a session, since secrets are compared by their salted digests. `known` stands in for the
+ * first poll and the first reading.
  */
 export const createHostPoller = (
   link: PeerLink,
@@ -91,6 +93,7 @@ export const createHostPoller = (
   clock: Clock,
   salt = () => '',
   raw?: RawAnswers,
+  known?: FirstAnswers,
 ): HostPoller => {
   /** Whether this weave can only send its whole report. */
   let needsFullReport = false;
@@ -102,7 +105,9 @@ export const createHostPoller = (
   let detectedConfig = peer;
   const parse = createFactsReader();
   const areUnchanged = createFileWatch();
-  let readingBeganAt = 0;
+  let readingBeganAt =
+    known?.poll.kind === 'report' ? clock.wall() - (clock.now() - known.poll.at + known.poll.took) : 0;
+  const unused: { poll?: FirstAnswers['poll']; reading?: FirstAnswers['reading'] } = { ...known };
 
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
   const parseCached = (body: string) => {
@@ -187,12 +192,21 @@ export const createHostPoller = (
     return { kind: 'silent', at: clock.now(), why: explainSilence(byPort, byCurl) };
   };
 
+  const readNow = () => {
+    readingBeganAt = clock.wall();
+    const command = readHostCommand({ ...peer, unit: detectedConfig.unit }, salt());
+    return readHost(link.shell, peer, command, clock, { raw, parse });
+  };
+
   /** Adds to an answer how slow the host is, if the connection has found it to be slow. */
   const withSlowness = <T>(answer: T, slowness = link.slowness?.()): T =>
     slowness ? { ...answer, slowness } : answer;
 
   return {
     poll: async (onlyWatching = false) => {
+      const { poll: knownPoll } = unused;
+      unused.poll = undefined;
+      if (knownPoll) return knownPoll;
       const result = withSlowness(await poll(onlyWatching));
       const bySystemSsh = link.bySystemSsh?.();
       const route = link.route?.();
@@ -200,9 +214,9 @@ export const createHostPoller = (
       return { ...result, bySystemSsh, route };
     },
     read: async () => {
-      readingBeganAt = clock.wall();
-      const command = readHostCommand({ ...peer, unit: detectedConfig.unit }, salt());
-      const reading = await readHost(link.shell, peer, command, clock, { raw, parse });
+      const { reading: knownReading } = unused;
+      unused.reading = undefined;
+      const reading = knownReading ?? (await readNow());
       if (reading.kind === 'facts') detectedConfig = withDetectedSetup(peer, reading.facts);
       return withSlowness(reading);
     },

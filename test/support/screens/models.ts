@@ -107,6 +107,7 @@ export function sampleSession(first: Model): Session & {
     },
     pollFast: () => () => {},
     postponeReadings: () => () => {},
+    pauseJournals: () => () => {},
     pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},

@@ -11,7 +11,13 @@ import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import { mesh } from '../../../support/cluster/mesh.ts';
 
 /** A moment after the first: how much later, what differs on the second of seven hosts, and how often the lock has changed. */
-type Later = { after?: number; facts?: Partial<HostFacts>; host?: Partial<HostState>; lock?: number };
+type Later = {
+  after?: number;
+  facts?: Partial<HostFacts>;
+  host?: Partial<HostState>;
+  lock?: number;
+  onlyAudit?: boolean;
+};
 
 /** Returns what is read at the last of these moments, as `HOST PARTS`. */
 const readsAt = async (moments: readonly Later[], problem?: string): Promise<readonly string[]> => {
@@ -34,7 +40,7 @@ const readsAt = async (moments: readonly Later[], problem?: string): Promise<rea
       reading: facts({ machineId: known(`m${at}`), ...(at === 1 && moment.facts) }),
       ...(at === 1 && moment.host),
     }));
-    histories.update(buildView('c', hosts, { now }), moment.lock ?? 0);
+    histories.update(buildView('c', hosts, { now }), moment.lock ?? 0, moment);
     await new Promise(setImmediate);
   }
   return reads;
@@ -49,6 +55,16 @@ it.each<readonly [string, readonly Later[], readonly string[]]>([
   ['the past, too, after a boot', [{ facts: { bootId: known('new') } }], ['2 past,unit']],
   ['all after a host was unreachable', [{ host: { poll: silent() } }, {}], ['2 past,unit,changes']],
   ['five audit logs when the lock changes', [{ lock: 1 }], [1, 2, 3, 4, 5].map((host) => `${host} changes`)],
+  [
+    'only audit logs while the journals are paused',
+    [{ facts: restarted, lock: 1, onlyAudit: true }],
+    [1, 2, 3, 4, 5].map((host) => `${host} changes`),
+  ],
+  [
+    'the unit once that pause is over',
+    [{ facts: restarted, onlyAudit: true }, { facts: restarted }],
+    ['2 unit'],
+  ],
   ['one audit log each minute', [{ after: 60_000 }], ['1 changes']],
   ['no host twice in a second', [{ after: 1000, facts: restarted }], []],
 ])('reads %s', async (_, moments, reads) => {
