@@ -52,25 +52,28 @@ const nextQuestion = async (screen: ConsoleProcess): Promise<void> => {
   await screen.until('a question', (lines) => hasEnded(lines) || question(lines) !== undefined);
 };
 
-/**
- * Takes the change of a console that was just started to its end. Returns how long a person waits for it, in ms: from
- * the start to `done`, without the time for which questions were on the screen.
- */
-export const timeChange = async (screen: ConsoleProcess): Promise<number> => {
+/** How long a person has waited since the command, in ms, without the time for which questions were on the screen. */
+export type Waits = { readonly plan: number; readonly firstQuestion: number; readonly done: number };
+
+/** Takes the change of a console that was just started to its end. */
+export const timeChange = async (screen: ConsoleProcess): Promise<Waits> => {
   const began = performance.now();
   try {
     await screen.until('the plan', (lines) => question(lines) !== undefined);
-    let waited = performance.now() - began;
+    const plan = performance.now() - began;
+    let waited = plan;
+    let firstQuestion: number | undefined;
     while (!hasEnded(screen.lines())) {
       await answer(screen);
       const answeredAt = performance.now();
       await nextQuestion(screen);
       waited += performance.now() - answeredAt;
+      if (boxTitle(screen.lines()).startsWith('your decision')) firstQuestion ??= waited;
     }
     if (!boxTitle(screen.lines()).startsWith('done'))
       throw new CannotMeasure(`the change did not end as done:\n${screen.lines().join('\n')}`);
     await screen.until('the release of the lock', ([header = '']) => header.includes('lock free'));
-    return waited;
+    return { plan, firstQuestion: firstQuestion ?? waited, done: waited };
   } finally {
     await screen.stop();
   }

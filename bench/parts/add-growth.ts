@@ -25,9 +25,10 @@ const timeAdd = async (size: number, home: string, cleanup: Cleanup): Promise<nu
     const firstLine = await createInterface(demo.stdout)[Symbol.asyncIterator]().next();
     if (firstLine.done) throw new CannotMeasure('the demo did not start');
     const { config, spares }: Demo = JSON.parse(firstLine.value);
-    return await timeChange(
+    const { done } = await timeChange(
       openTallConsole([node, cli, 'add', spares[0].address, '--config', config], home, cleanup),
     );
+    return done;
   } finally {
     await end(demo);
   }

@@ -2,7 +2,7 @@ import { environmentFile, unitFile } from '../../scripts/lab/weave.ts';
 import { addByGuide, removeByGuide } from '../change/guide.ts';
 import { withBystanderUsage } from '../change/host-usage.ts';
 import { openOnLab, type RealCluster, startRealCluster, WEAVE_VERSION } from '../change/real-cluster.ts';
-import { timeChange } from '../change/time-change.ts';
+import { timeChange, type Waits } from '../change/time-change.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { figure, seconds, table } from '../markdown.ts';
 import { CannotMeasure } from '../processes.ts';
@@ -11,8 +11,8 @@ import type { Build, Part } from './part.ts';
 
 const CHANGES = ['add', 'remove'] as const;
 
-/** A way to add or remove the spare host. It returns how long that took, in ms. */
-type Method = (change: (typeof CHANGES)[number]) => Promise<number>;
+/** A way to add or remove the spare host. It returns how long that took. */
+type Method = (change: (typeof CHANGES)[number]) => Promise<Pick<Waits, 'done'> & Partial<Waits>>;
 
 const byConsole =
   (cluster: RealCluster, { program }: Build, cleanup: Cleanup): Method =>
@@ -24,7 +24,7 @@ const byGuide =
   async (change) => {
     const began = performance.now();
     await (change === 'add' ? addByGuide(cluster) : removeByGuide(cluster));
-    return performance.now() - began;
+    return { done: performance.now() - began };
   };
 
 /** Throws unless the spare host is in the file and among the links of every peer, or else of none. */
@@ -70,15 +70,25 @@ export const changes: Part = async ({ isQuick, rounds, builds, cleanup }) => {
   ]).finally(() => cluster.lab.destroy());
   const rows = Object.entries(values).map(([name, times]) => [
     name,
-    ...CHANGES.map((change) => seconds(median(times.map((time) => time[change].result)))),
+    ...CHANGES.map((change) => seconds(median(times.map((time) => time[change].result.done)))),
     ...CHANGES.map(
       (change) => `${figure(median(times.map((time) => time[change].usage.logBytes)) / 1000)} kB`,
     ),
   ]);
-  const head = [
-    `${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`,
-    ...CHANGES,
-    ...CHANGES.map((change) => `a bystander's log in ${change}`),
-  ];
-  return { values, text: table([head, ...rows]) };
+  const caption = `${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`;
+  const head = [caption, ...CHANGES, ...CHANGES.map((change) => `a bystander's log in ${change}`)];
+  const firstWaits = builds.flatMap(({ name }) =>
+    CHANGES.map((change) => {
+      const results = (values[name] ?? []).map((time) => time[change].result);
+      const medianOf = (wait: (waits: Partial<Waits>) => number) => seconds(median(results.map(wait)));
+      return [
+        `${change} by ${name}`,
+        medianOf(({ plan = 0 }) => plan),
+        medianOf(({ plan = 0, firstQuestion = 0 }) => firstQuestion - plan),
+        medianOf(({ firstQuestion = 0 }) => firstQuestion),
+      ];
+    }),
+  );
+  const firstHead = ['of that time', 'until the plan', 'from there to the first question', 'both'];
+  return { values, text: `${table([head, ...rows])}\n\n${table([firstHead, ...firstWaits])}` };
 };
