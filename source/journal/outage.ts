@@ -18,6 +18,10 @@ export const loggedOutage = z
     unitsCommand: z.string().optional(),
     /** Set until weave is seen back, if the host was told to start it by itself. */
     isJob: z.boolean().optional(),
+    /** Set until weave is seen back, if all peers were to restart at the same time. */
+    isTogether: z.boolean().optional(),
+    /** Set while the host has missed that restart, and the restarted peers don't see it. */
+    isCutOff: z.boolean().optional(),
   })
   .readonly();
 

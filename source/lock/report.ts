@@ -69,14 +69,24 @@ export const isStepWritten = (state: LockState, now: Millis): boolean =>
     heldPeers(state, now).filter((peer) => state.voters.get(peer)?.writtenRevision === state.revision),
   );
 
-/** Whether this peer, and enough peers to hold the lock, answered heartbeat `beat` or a later one. */
-export const hasAnsweredHeartbeat = (state: LockState, peer: HostAddress, beat: number): boolean => {
+/** Whether enough peers to hold the lock have answered a heartbeat, and which of those that had to have not. */
+export type HeartbeatAnswers = { readonly hasMajority: boolean; readonly silent: readonly HostAddress[] };
+
+/** Returns who has answered heartbeat `beat` or a later one. `needed` are the peers that must. */
+export const heartbeatAnswers = (
+  state: LockState,
+  needed: readonly HostAddress[],
+  beat: number,
+): HeartbeatAnswers => {
   const fresh = filterVoters(
     state,
     ({ writtenRevision, lease }) =>
       writtenRevision !== null && lease.kind === 'live' && lease.answered >= beat,
   );
-  return fresh.includes(peer) && areEnoughToHold(state, fresh);
+  return {
+    hasMajority: areEnoughToHold(state, fresh),
+    silent: needed.filter((peer) => !fresh.includes(peer)),
+  };
 };
 
 /** Summarises the state of the lock at this moment. */

@@ -1,5 +1,5 @@
 import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
-import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { withSyncSource } from '../../cluster/describe/sync-sources.ts';
 import type { HostReport } from '../../cluster/ipam/owners.ts';
 import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
@@ -14,6 +14,7 @@ import {
   checkOn,
   inconclusive,
   missingHosts,
+  pass,
   unreadResult,
 } from './check.ts';
 import { findSilentPeers, lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
@@ -67,8 +68,25 @@ export const checkAvailableReports = (
   return reports.length === 0 ? inconclusive('No peer answers.') : run(reports);
 };
 
+/** Returns the result of a check that has found nothing wrong: it says which of its hosts it could not look at. */
+const passWithout = (title: Message, unseen: readonly HostAddress[]): CheckIssue =>
+  unseen.length === 0 ? null : pass(msg`${title} (checked without ${listHosts(unseen)})`);
+
 /** Creates a check of the reports of the peers that answer. Its result is unknown if none does. */
-export const reportsCheck = checkFactory(checkAvailableReports);
+export const reportsCheck = (
+  ids: readonly HostAddress[],
+  id: string,
+  title: Message,
+  run: (reports: readonly HostReport[], context: CheckContext) => CheckIssue,
+): Check =>
+  checkOn(
+    [],
+    id,
+    title,
+    (context) =>
+      checkAvailableReports(context, ids, (reports) => run(reports, context)) ??
+      passWithout(title, findSilentPeers(context, ids)),
+  );
 
 /**
  * Runs `run` on the reports of the peers `others`, except those accepted as absent. Returns an unknown result if one of
@@ -108,8 +126,11 @@ export const checkRule = (
         msg`${joinMessages(describeProblems(rule, results))} ${withSyncSource(context.view, rule.action, { withCommand: true })}`,
       );
     const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-    if (unknown.length === 0) return null;
     const isKnownSomewhere = unknown.length < results.length;
-    if (rule.from === 'weave' && isKnownSomewhere) return null;
+    if (unknown.length === 0 || (rule.from === 'weave' && isKnownSomewhere))
+      return passWithout(
+        rule.title,
+        ids.filter((id) => !asked.includes(id) || unknown.includes(id)),
+      );
     return doubt(msg`${rule.subject} on ${listHosts(unknown)} is not known.`);
   });

@@ -30,13 +30,10 @@ import { warningsPanel } from './warnings.ts';
 /** How many failed checks the panel shows. */
 const MAX_SHOWN_CHECKS = 4;
 
-/** Returns one result for each different text, which by default is its explanation. */
-export const distinctResults = (
-  checks: readonly CheckRecord[],
-  textOf = (result: CheckRecord) => result.because,
-): readonly CheckRecord[] => {
+/** Returns one result for each different explanation. */
+export const distinctResults = (checks: readonly CheckRecord[]): readonly CheckRecord[] => {
   const byText = new Map<string, CheckRecord>();
-  for (const result of checks) byText.set(messageKey(textOf(result)), result);
+  for (const result of checks) byText.set(messageKey(result.because), result);
   return [...byText.values()];
 };
 

@@ -1,5 +1,4 @@
-import { endSentence, formatDuration, lowerFirst } from '../../base/text/formatting.ts';
-import { msg } from '../../base/text/message.ts';
+import { endSentence } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
@@ -9,10 +8,11 @@ import type { Run } from '../engine/run.ts';
 import { currentTask, hostCount } from '../engine/tasks.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
-import { describeOpenOutages } from '../outages/describe.ts';
+import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
 import { currentOutages } from '../outages/run-outages.ts';
-import { type Step, trafficOf } from '../steps/step.ts';
+import type { Step } from '../steps/step.ts';
 import { type BlockedOptions, blockedPanel } from './blocked.ts';
+import { checkingPanel } from './checking.ts';
 import { endedPanel } from './ended.ts';
 import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
 import { planPanel } from './plan.ts';
@@ -22,18 +22,6 @@ import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
 // of its current step.
-
-/** A shorter check gets no clock, which would only flicker. */
-const CLOCK_AFTER: Millis = 2_000;
-
-/** Says what is being checked before a step. */
-function checkingText(run: Run, step: Step) {
-  if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
-  if (run.at === 0) return 'Checking all hosts once more before the first step.';
-  if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
-  const title = currentTask(run)?.title ?? step.title;
-  return msg`Checking before the next step: ${lowerFirst(title)}`;
-}
 
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
 const currentStepPanel = (
@@ -61,21 +49,19 @@ const currentStepPanel = (
   }
   const task = currentTask(run);
   const isGroupConfirmed = run.confirmedGroup !== null;
-  const checkingPanel = (): DraftPanel => {
+  const whileChecking = (): DraftPanel => {
     // Steps that were confirmed together run host after host without a question. During the checks between two hosts,
     // keep showing their progress. No command runs then, so the elapsed time is null.
     if (isGroupConfirmed && task && run.at > task.first && hostCount(task.steps) > 1)
       return runningPanel(run, step, task, null);
-    const waited = 'since' in phase ? now - phase.since : 0;
-    const clock = waited < CLOCK_AFTER ? '' : formatDuration(waited);
-    return panel('busy', 'checking', [line(checkingText(run, step), { right: clock })], [leave]);
+    return checkingPanel(run, step, 'since' in phase ? phase.since : now, now);
   };
   switch (phase.phase) {
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked':
       return currentUnresolvedChecks(run).length === 0
-        ? checkingPanel()
+        ? whileChecking()
         : blockedPanel(run, step, now - phase.since, options);
     case 'running':
       return runningPanel(run, step, task, now - phase.since);
@@ -88,17 +74,25 @@ const currentStepPanel = (
     case 'failed':
       return failedPanel(run, step, phase);
     default:
-      return checkingPanel();
+      return whileChecking();
   }
 };
 
-/** Begins a panel with each weave that may be stopped where the console can't see or start it. */
+/**
+ * Begins a panel with each weave that may be stopped where the console can't see or start it, and with the hosts that
+ * are cut off. A command is given only for those out of reach: for the others, the panel has the next step.
+ */
 function withOpenOutages(run: Run, shown: DraftPanel): DraftPanel {
   const { context, lock } = run;
-  const outOfReach = currentOutages(run).filter(
+  const outages = currentOutages(run);
+  const outOfReach = outages.filter(
     ({ host }) => lock.kind !== 'held' || (context !== null && isUnreachable(context, host)),
   );
-  const notices = describeOpenOutages(outOfReach).map((text) => line(text, { tone: 'warning', label: '▲ ' }));
+  const [cutOff, ...moreCutOff] = outages.filter((outage) => outage.isCutOff && !outOfReach.includes(outage));
+  const notices = [
+    ...describeOpenOutages(outOfReach),
+    ...(cutOff ? [describeOpenState([cutOff, ...moreCutOff])] : []),
+  ].map((text) => line(text, { tone: 'warning', label: '▲ ' }));
   return notices.length === 0 ? shown : { ...shown, lines: [...notices, line(''), ...shown.lines] };
 }
 

@@ -2,16 +2,18 @@ import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../ba
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { succeeded } from '../../remote/command.ts';
-import type { CheckRecord } from '../checks/check.ts';
+import { type CheckRecord, mergeIssues, partsOfResult } from '../checks/check.ts';
+import { hostsInTheWay } from '../engine/absence.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
-import { isHostByHost, type Task } from '../engine/tasks.ts';
+import { isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
 import { beginsJob } from '../steps/job.ts';
-import { commandOf, type Progress, type Step, stableTime } from '../steps/step.ts';
+import { commandOf, type Progress, type Step, stableTime, stepHosts } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
 import {
   type DraftLine,
@@ -26,6 +28,7 @@ import {
   rollbackAction,
   skipAction,
 } from './panel.ts';
+import { withoutRepeatedReasons } from './reasons.ts';
 import { hostName } from './titles.ts';
 
 // The panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
@@ -33,14 +36,38 @@ import { hostName } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
-/** Returns one line per distinct check. Those that don't pass yet begin with `pendingSymbol`. */
-const checkStatusLines = (checks: readonly CheckRecord[], pendingSymbol: string): readonly DraftLine[] => {
-  const textOf = ({ level, title, because }: CheckRecord) => (level === 'pass' ? title : because);
-  return distinctResults(checks, textOf).map(({ level, title, because }) => {
-    if (level === 'pass') return indentedLine(title, 'good', '✔ ');
-    return indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${pendingSymbol} `);
+/** Returns the results without what only says that these hosts don't answer. */
+const withoutSilenceOf = (hosts: readonly HostAddress[], checks: readonly CheckRecord[]) =>
+  checks.flatMap((result) => {
+    const parts = partsOfResult(result);
+    const rest = parts.filter(({ missing }) => !missing?.every((id) => hosts.includes(id)));
+    if (rest.length === parts.length) return result;
+    const shortened = mergeIssues(rest);
+    return shortened ? { ...result, ...shortened } : [];
   });
-};
+
+/**
+ * Returns one line for each check that passes, and one for each reason why others don't yet, which begins with
+ * `pendingSymbol`. The hosts that the step waits for have a line of their own: see `withWaysOut`.
+ */
+function checkStatusLines(
+  run: Run,
+  checks: readonly CheckRecord[],
+  pendingSymbol: string,
+): readonly DraftLine[] {
+  const shown = distinctResults(withoutSilenceOf(hostsInTheWay(run), checks));
+  const pending = withoutRepeatedReasons(
+    shown.filter(({ level }) => level !== 'pass'),
+    run.context,
+  );
+  return shown.flatMap(({ check, title, level, because }) => {
+    if (level === 'pass') return indentedLine(because, 'good', '✔ ');
+    const reason = pending.find((result) => result.check === check && result.title === title);
+    return reason
+      ? indentedLine(reason.because, level === 'unknown' ? 'info' : 'plain', `${pendingSymbol} `)
+      : [];
+  });
+}
 
 const BAR_WIDTH = 30;
 
@@ -189,7 +216,7 @@ export const verifyingPanel = (
   const progress = run.context && step.wait.progress?.(run.context);
   const head = verifyingHeadline(run, step, Boolean(progress));
 
-  const statusLines = [...checkStatusLines(phase.checks, '◐')];
+  const statusLines = [...checkStatusLines(run, phase.checks, '◐')];
   if (phase.heldSince !== null) statusLines.push(stabilityLine(run, step, now - phase.heldSince));
   for (const text of progress?.waitsFor ?? []) statusLines.push(indentedLine(text));
   if (statusLines.length > 0) statusLines.push(line(''));
@@ -210,7 +237,7 @@ export const verifyingPanel = (
 
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
 export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): DraftPanel => {
-  const checks = checkStatusLines(phase.checks, '?');
+  const checks = checkStatusLines(run, phase.checks, '?');
   return panel(
     'unknown',
     ['result unknown', 'it may have run'],
@@ -241,13 +268,21 @@ const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[]
   return [];
 };
 
+/** Returns the title of an earlier step, or that of its whole task if `step` is about several hosts. */
+const earlierTitle = (run: Run, step: Step, earlier: Step): Message =>
+  (step.on === null && taskOfStep(run, earlier)?.title) || earlier.title;
+
 /** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): DraftPanel => {
-  // If an earlier command went to this host, the panel must not claim that nothing was changed there.
+  // If an earlier command went to one of its hosts, the panel must not claim that nothing was changed there.
   const earlierOnHost = allSteps(run).findLast(
-    ({ id, on }, index) => index < run.at && on === step.on && run.sent.has(id),
+    (earlier, index) =>
+      index < run.at &&
+      run.sent.has(earlier.id) &&
+      stepHosts(earlier).some((id) => stepHosts(step).includes(id)),
   );
-  const noEffectText = earlierOnHost ? 'this command changed nothing' : 'nothing was changed';
+  const hasRunBefore = earlierOnHost !== undefined || run.sent.has(step.id);
+  const noEffectText = hasRunBefore ? 'this command changed nothing' : 'nothing was changed';
   const effect = phase.changed === 'no' ? noEffectText : 'something may have changed';
   return panel(
     'bad',
@@ -257,7 +292,7 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Dra
       '',
       indentedLine(endSentence(phase.why)),
       ...(earlierOnHost && phase.changed === 'no'
-        ? [indentedLine(msg`Before it: ${earlierOnHost.title}. That is not undone.`)]
+        ? [indentedLine(msg`Before it: ${earlierTitle(run, step, earlierOnHost)}. That is not undone.`)]
         : []),
       ...lockHintLines(run, [phase.why]),
     ],

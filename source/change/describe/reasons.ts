@@ -40,14 +40,14 @@ const rootCauses = (results: readonly CheckRecord[]): readonly CheckRecord[] => 
   return failed.filter((result) => !failed.some((cause) => followsFrom(result, cause)));
 };
 
-/** Returns the failed and unknown results that are worth showing, so that each reason is given once. */
-export const distinctReasons = (
+/** Returns these results without the reasons that an earlier one gives. */
+export const withoutRepeatedReasons = (
   results: readonly CheckRecord[],
   context: CheckContext | null,
 ): readonly CheckRecord[] => {
   const seenKeys = new Set<string>();
   const reasons: CheckRecord[] = [];
-  for (const result of rootCauses(results)) {
+  for (const result of results) {
     const sentences = partsOfResult(result).map(({ because }) => because);
     const unseen: Message[] = [];
     for (const sentence of sentences) {
@@ -64,3 +64,9 @@ export const distinctReasons = (
   }
   return reasons;
 };
+
+/** Returns the failed and unknown results that are worth showing, so that each reason is given once. */
+export const distinctReasons = (
+  results: readonly CheckRecord[],
+  context: CheckContext | null,
+): readonly CheckRecord[] => withoutRepeatedReasons(rootCauses(results), context);

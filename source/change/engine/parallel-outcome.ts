@@ -11,8 +11,16 @@ import { fenceRefusal } from '../../remote/lock/fence.ts';
 /** How the command of a parallel step ended on one host. */
 export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
 
-/** The outcome of a step's command. `doubts` says on which of several hosts it did not run, or may not have. */
-export type StepOutcome = Outcome | (Extract<Outcome, { kind: 'lost' }> & { readonly doubts: Message });
+/** The outcome of a command that has not run to its end on some of several hosts. */
+type PartialOutcome = Extract<Outcome, { kind: 'lost' }> & {
+  /** Says on which hosts it did not run, or may not have. */
+  readonly doubts: Message;
+  /** The hosts that it certainly did not run on, although it has run on others. */
+  readonly missedBy: readonly HostAddress[];
+};
+
+/** The outcome of a step's command. */
+export type StepOutcome = Outcome | PartialOutcome;
 
 const didNotRun = ({ outcome }: HostOutcome): boolean =>
   outcome.kind === 'unsent' || fenceRefusal(outcome) !== null;
@@ -44,8 +52,12 @@ export const mergeOutcomes = (all: readonly HostOutcome[]): StepOutcome => {
   const failed = all.filter(({ outcome }) => !succeeded(outcome));
   const stdout = failed.map(outputWithHost).join('');
   const doubts = joinMessages(all.map(describeDoubt).filter((doubt) => doubt !== null));
-  if (doubts !== '')
-    return { kind: 'lost', stdout, doubts, why: { kind: 'closed', layer: 'ssh', text: render(doubts) } };
+  if (doubts !== '') {
+    const hasRunSomewhere = all.some((result) => describeDoubt(result) === null);
+    const missedBy = hasRunSomewhere ? all.filter(didNotRun).map(({ on }) => on) : [];
+    const why = { kind: 'closed', layer: 'ssh', text: render(doubts) } as const;
+    return { kind: 'lost', stdout, doubts, missedBy, why };
+  }
   const took = Math.max(...all.map(({ outcome }) => ('took' in outcome ? outcome.took : 0)));
   // No single exit code may stand for "nothing was changed" here, since other hosts have run the command.
   return { kind: 'exited', code: failed.length > 0 ? 1 : 0, stdout, stderr: '', took };

@@ -19,6 +19,7 @@ import {
   withEffects,
   withPhase,
 } from './run-update.ts';
+import { isCoveredBySharedLook, newSharedLook, stepTestedInPreCheck } from './shared-readings.ts';
 import { canReuseReadings, readHostsEffect, unreadGroupHosts } from './step-readings.ts';
 
 // Moves a run (a change in progress) from its current step, `run.at`, to the next. A group is several steps that the
@@ -39,23 +40,42 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
   );
   const confirmedGroup = hasConfirmedStepsLeft ? run.confirmedGroup : null;
   const batchHosts = batchCandidates(run, step).flatMap((later) => hostsToRead(later));
+  const testsFor = stepTestedInPreCheck(run);
   return withEffects(
-    { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
+    {
+      ...withPhase(run, { phase: 'checking', since: now }),
+      confirmedGroup,
+      sharedLook: newSharedLook(run, now),
+    },
     recordEffect(run, step),
-    readHostsEffect(step, [...unreadGroupHosts(run, step), ...batchHosts]),
+    {
+      ...readHostsEffect(step, [...unreadGroupHosts(run, step), ...batchHosts]),
+      ...(testsFor && { testsFor }),
+    },
   );
 };
 
-/** Begins to check a step: with the readings that verified the previous one if possible, otherwise with new ones. */
+/** Begins to check a step with what was read and tested at `since` or later. */
+const checkWithEarlierReadings = (run: Run, step: Step, since: Millis): RunUpdate =>
+  withEffects(withPhase(run, { phase: 'checking', since }), recordEffect(run, step), { kind: 'evaluate' });
+
+/**
+ * Begins to check a step: with the readings of the pre-check or those that verified the previous step if possible,
+ * otherwise with new ones.
+ */
 const beginChecking = (
   run: Run,
   step: Step,
   context: CheckContext,
   previousPhase: StepPhase | undefined,
 ): RunUpdate => {
-  if (previousPhase?.phase === 'verifying' && canReuseReadings(run, step, context, previousPhase.since)) {
-    const checking = withPhase(run, { phase: 'checking', since: previousPhase.since });
-    return withEffects(checking, recordEffect(run, step), { kind: 'evaluate' });
+  if (previousPhase?.phase === 'verifying' && canReuseReadings(run, step, context, previousPhase.since))
+    return checkWithEarlierReadings(run, step, previousPhase.since);
+  // While a step was blocked, a person may have mended something by hand.
+  if (previousPhase?.phase === 'checking' && run.sharedLook && isCoveredBySharedLook(run, step, context)) {
+    // A step with hosts of its own renews their readings, with fewer facts than the pre-check has.
+    const sharedLook = hostsToRead(step).length === 0 ? run.sharedLook : undefined;
+    return checkWithEarlierReadings({ ...run, sharedLook }, step, run.sharedLook.since);
   }
   return enterStep(run, context.now);
 };

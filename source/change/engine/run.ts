@@ -121,6 +121,14 @@ export type Run = {
   readonly context: CheckContext | null;
   /** The readings of the plan that was approved. They only serve to show its steps until the hosts are read again. */
   readonly planContext?: CheckContext | null;
+  /** The pre-check's look at the cluster, while the next step may use it, too. See `shared-readings.ts`. */
+  readonly sharedLook?: {
+    readonly since: Millis;
+    /** The steps as they were then, which have decided what was read. */
+    readonly steps: readonly Step[];
+    /** The id of the step whose traffic test began then. */
+    readonly testedStep: string | undefined;
+  };
   /** When and how the run ended, or null while it goes on. */
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };

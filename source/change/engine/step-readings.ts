@@ -3,7 +3,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { hostsToRead, readsExtraFacts } from '../steps/reads.ts';
 import { commandOf, isAlreadyDone, type Step, trafficOf } from '../steps/step.ts';
-import type { Run, RunEffect } from './run.ts';
+import type { EffectOf, Run, RunEffect } from './run.ts';
 import { allSteps } from './run-update.ts';
 import { restOfGroup } from './step-groups.ts';
 
@@ -30,7 +30,7 @@ export const readIntervals = {
 };
 
 /** Returns the effect that reads the hosts that the step needs, and `more`, and runs its traffic test. */
-export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): RunEffect => ({
+export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): EffectOf<'inspect'> => ({
   kind: 'inspect',
   hosts: [...new Set([...hostsToRead(step), ...more])],
   ...(trafficOf(step) && { testsFor: step }),

@@ -10,6 +10,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { acceptedText, needsNoAnswer } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { buildConfirmation } from '../describe/question.ts';
+import { withObservedMisses } from '../outages/missed-restart.ts';
 import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
@@ -255,7 +256,7 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
   if (run.ended !== null || step === undefined) return ignoreEvent(run);
   switch (event.kind) {
     case 'context': {
-      const observed = withObservations(run, event.context);
+      const observed = withObservedMisses(withObservations(run, event.context), event.context);
       return onContext(observed, currentStep(observed) ?? step, event.context, now);
     }
     case 'confirmed':

@@ -8,6 +8,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext } from '../checks/check.ts';
+import { isOnlyRetryLeft, withMissedRestart } from '../outages/missed-restart.ts';
 import { withoutOutagesOfStep } from '../outages/run-outages.ts';
 import { hostsToVerify } from '../steps/reads.ts';
 import {
@@ -21,7 +22,7 @@ import {
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
-import { markStepVerified } from './run-steps.ts';
+import { enterStep, markStepVerified } from './run-steps.ts';
 import {
   allSteps,
   currentStep,
@@ -57,7 +58,7 @@ const describeFenceRefusal = (outcome: Outcome, on: string): Message =>
 
 /** Returns why the command certainly changed nothing, or null if it ran or may have run. */
 const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | null): Message | null => {
-  if (outcome.kind === 'unsent') return `It was not sent: ${outcome.why.text}`;
+  if (outcome.kind === 'unsent') return msg`It was not sent: ${outcome.why.message ?? outcome.why.text}`;
   if (outcome.kind !== 'exited') return null;
   if (outcome.code === EXIT_FENCED)
     return describeFenceRefusal(outcome, receivingHosts(step, context)[0] ?? '');
@@ -137,11 +138,11 @@ const applyOutcome = (
   if (why !== null) return failUnchanged(before, step, outcome, why, now);
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
   // The connection was lost, so the command may or may not have run.
-  if (outcome.kind === 'lost')
-    return markStepUncertain(run, step, now, {
-      // A step on several hosts has `doubts`, which say where its command may not have run.
-      why: 'doubts' in outcome ? outcome.doubts : outcome.why.text,
+  if ('doubts' in outcome)
+    return markStepUncertain(withMissedRestart(run, step, outcome.missedBy), step, now, {
+      why: outcome.doubts,
     });
+  if (outcome.kind === 'lost') return markStepUncertain(run, step, now, { why: outcome.why.text });
   // At this exit code the step is skipped, because a later step does its work in another way.
   const fallbackCode = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
   if (outcome.kind === 'exited' && outcome.code === fallbackCode && run.context !== null) {
@@ -264,7 +265,8 @@ export const verifyStep = (
   const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)
     return markStepFailed(run, step, now, { why: failFastReason, checks, changed: 'maybe' });
-  if (hasTimedOut) return markStepTimedOut(run, step, now, { ...phase, checks }, isRead);
+  if (hasTimedOut || isOnlyRetryLeft(run, step, context))
+    return markStepTimedOut(run, step, now, { ...phase, checks }, isRead);
   return [withPhase(run, { ...phase, checks, heldSince: null }), readEffects];
 };
 
@@ -292,8 +294,8 @@ const markStepTimedOut = (
 };
 
 /**
- * Evaluates the postconditions of an uncertain step, and moves it to verifying if they pass. Its command is never
- * repeated here.
+ * Evaluates the postconditions of an uncertain step, and moves it to verifying if they pass. If the hosts show where
+ * its command has not run, it begins anew and asks a person. The command is never repeated here.
  */
 export const recheckUncertain = (
   run: Run,
@@ -303,6 +305,7 @@ export const recheckUncertain = (
 ): RunUpdate => {
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.uncertain);
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
+  if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context)) return enterStep(run, context.now);
   const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];

@@ -3,11 +3,13 @@ import { formatCount, listHosts } from '../../base/text/formatting.ts';
 import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
 
-const sinceClause = ({ since }: LoggedOutage): string =>
-  since === null ? '' : ` since ${since.slice(11, 19)} UTC`;
+const timeOfDay = (isoTime: string): string => `${isoTime.slice(11, 19)} UTC`;
+
+const sinceClause = ({ since }: LoggedOutage): string => (since === null ? '' : ` since ${timeOfDay(since)}`);
 
 function describeLength(outage: LoggedOutage): string {
   const { startCommand, seconds, isUpperBound } = outage;
+  if (outage.isCutOff) return `cut off${sinceClause(outage)}`;
   if (startCommand !== undefined) return `not seen back${sinceClause(outage)}`;
   if (seconds === null) return 'of unknown length';
   return `${isUpperBound ? 'at most ' : ''}${formatCount(seconds)} s`;
@@ -25,20 +27,33 @@ export const describeOutages = (outages: readonly LoggedOutage[]): readonly Mess
     return msg`${joinMessages(lengths, ', ')} (announced: ${describeAnnounced(same[0])})`;
   });
 
-function startAdvice({ announced, isJob }: LoggedOutage): string {
+function startAdvice({ announced, isJob, isTogether, isCutOff }: LoggedOutage): string {
+  if (isCutOff) return 'Run there:';
+  if (isTogether)
+    return 'A host that got the command starts it again by itself. If its containers stay cut off, run there:';
   if (isJob) return 'The host was told to start it again by itself. If weave stays down, run there:';
   if (announced === 'for-good')
     return "It doesn't start by itself. Finish this change if you can, because a start by hand may bring its old data back:";
   return "It doesn't start by itself. To start it without this change, run there:";
 }
 
-/** Says which weave may be stopped, since when, and how to start it. Empty if all were seen back. */
+/** Says what is known of open outages that are alike. */
+export function describeOpenState(same: readonly [LoggedOutage, ...LoggedOutage[]]): Message {
+  const [first] = same;
+  const hosts = listHosts(same.map(({ host }) => host));
+  if (!first.isCutOff) return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}.`;
+  const its = same.length === 1 ? 'its' : 'their';
+  const time = first.since === null ? '' : ` at ${timeOfDay(first.since)}`;
+  return msg`${hosts} missed the restart${time}, and ${its} containers are cut off.`;
+}
+
+/** Says which weave may be stopped or is cut off, since when, and what helps. Empty if all were seen back. */
 export const describeOpenOutages = (outages: readonly LoggedOutage[]): readonly Message[] =>
   groupsBy(
     outages.filter(({ startCommand }) => startCommand !== undefined),
     (outage) => `${startAdvice(outage)} ${outage.startCommand} ${outage.unitsCommand}`,
   ).map((same) => {
     const [first] = same;
-    const hosts = listHosts(same.map(({ host }) => host));
-    return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}. ${startAdvice(first)}${commandLines([first.startCommand, first.unitsCommand].flatMap((command) => command ?? []))}`;
+    const commands = [first.startCommand, first.unitsCommand].flatMap((command) => command ?? []);
+    return msg`${describeOpenState(same)} ${startAdvice(first)}${commandLines(commands)}`;
   });

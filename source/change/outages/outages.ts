@@ -13,29 +13,36 @@ import { defineState, listField, type SavedState } from '../saved-state.ts';
 export type HostOutage = Pick<LoggedOutage, 'host' | 'announced' | 'seconds' | 'isUpperBound'> & {
   readonly since: number | null;
   /** Set until weave is seen back: the step that stops it, and which start of weave ran before. */
-  readonly open?: { readonly step: string; readonly oldStart: string };
+  readonly open?: {
+    readonly step: string;
+    readonly oldStart: string;
+    /** Set if the other peers have restarted without this one, which cuts it off although its weave runs. */
+    readonly isMissed?: boolean;
+  };
 };
 
-/** Lines of `HOST ANNOUNCED SINCE`, and then `open STEP OLD-START`, `took SECONDS` or `within SECONDS`. */
+/** Lines of `HOST ANNOUNCED SINCE`, and then `open STEP OLD-START [missed]`, `took SECONDS` or `within SECONDS`. */
 const outageState = defineState({ lines: listField('outages') });
 
 const UNKNOWN = '-';
 
 function formatOutage({ host, announced, since, seconds, isUpperBound, open }: HostOutage): string {
   const end = open
-    ? ['open', open.step, open.oldStart]
+    ? ['open', open.step, open.oldStart, ...(open.isMissed ? ['missed'] : [])]
     : [isUpperBound ? 'within' : 'took', seconds ?? UNKNOWN];
   return [host, announced, since ?? UNKNOWN, ...end].join(' ');
 }
 
 function parseOutage(line: string): HostOutage {
-  const [host = '', lasts = '', since = '', state, value = '', oldStart = UNKNOWN] = line.split(' ');
+  const [host = '', lasts = '', since = '', state, value = '', oldStart = UNKNOWN, mark] = line.split(' ');
   return {
     host,
     announced: lasts === 'for-good' ? lasts : (parseInteger(lasts) ?? 'until-started'),
     since: /^\d{1,11}$/.test(since) ? Number(since) : null,
     seconds: state === 'open' ? null : parseInteger(value),
-    ...(state === 'open' && { open: { step: value, oldStart } }),
+    ...(state === 'open' && {
+      open: { step: value, oldStart, ...(mark === 'missed' && { isMissed: true }) },
+    }),
     ...(state === 'within' && { isUpperBound: true }),
   };
 }
@@ -88,16 +95,43 @@ const LAUNCH_TIME = 60_000;
 function isBack(context: CheckContext, id: HostAddress, oldStart: string): boolean {
   const { container, report } = lookUpHost(context, id);
   if (container?.status !== 'running' || report === null || startWord(context, id) === oldStart) return false;
-  return (
-    report.peers.length > 1 ||
-    context.view.peers.every((peer) => peer.id === id || !lookUpHost(context, peer.id).report)
-  );
+  const missed = savedOutages(context.saved).flatMap(({ host, open }) => (open?.isMissed ? host : []));
+  const canLink = (other: HostAddress) =>
+    other !== id && !missed.includes(other) && lookUpHost(context, other).report !== null;
+  return report.peers.length > 1 || !context.view.peers.some((peer) => canLink(peer.id));
+}
+
+/** Returns those of the hosts with an outage that have a new weave, and see this peer again. */
+export function restartedPeersSeeing(context: CheckContext, id: HostAddress): readonly HostAddress[] {
+  const { name } = lookUpHost(context, id);
+  return savedOutages(context.saved)
+    .filter(({ host, open }) => host !== id && (!open || isBack(context, host, open.oldStart)))
+    .map(({ host }) => host)
+    .filter((host) => lookUpHost(context, host).report?.peers.some((peer) => peer.name === name));
+}
+
+/** Returns the time from the start of an outage to `end`. A clock that was set back, as at a boot, gives none. */
+function secondsUntil({ since }: HostOutage, end: Millis): number | null {
+  const backAt = Math.ceil(end / 1000);
+  return since !== null && backAt >= since ? backAt - since : null;
+}
+
+/** Ends the outage of a host that has missed a restart, if its old weave is linked with the restarted peers again. */
+function settleMissedRestart(context: CheckContext, outage: HostOutage): HostOutage {
+  const { host, announced, since } = outage;
+  const partners = runsOldWeave(context, host) ? restartedPeersSeeing(context, host) : [];
+  if (partners.length === 0) return outage;
+  const skewOf = (id: HostAddress) => lookUpHost(context, id).skew ?? Number.NaN;
+  const lastStart = Math.max(...partners.map((id) => startTime(context, id) - skewOf(id)));
+  return { host, announced, since, seconds: secondsUntil(outage, lastStart + skewOf(host)) };
 }
 
 /** Returns the outage with its end, if weave is seen back. `change` is the id of the change. */
 export function settleOutage(context: CheckContext, outage: HostOutage, change: string): HostOutage {
   const { open, host, announced } = outage;
-  if (open === undefined || !isBack(context, host, open.oldStart)) return outage;
+  if (open === undefined) return outage;
+  if (!isBack(context, host, open.oldStart))
+    return open.isMissed ? settleMissedRestart(context, outage) : outage;
   const job = lookUpHost(context, host).facts?.job;
   const parts = job?.change === change && job.parts[0]?.step === open.step ? job.parts : [];
   const startedAt = startTime(context, host);
@@ -106,8 +140,6 @@ export function settleOutage(context: CheckContext, outage: HostOutage, change: 
   const { since } = outage;
   // Weave's container starts a moment before weave forwards packets. The end of the command that launched it is nearer.
   const launch = parts.findLast(({ beganAt }) => beganAt !== null && beganAt <= startedAt)?.end;
-  const backAt = Math.ceil(Math.max(startedAt, (launch?.code === 0 && launch.at) || 0) / 1000);
-  // A clock that was set back, as at a boot, gives no time.
-  const seconds = since !== null && backAt >= since ? backAt - since : null;
+  const seconds = secondsUntil(outage, Math.max(startedAt, (launch?.code === 0 && launch.at) || 0));
   return { host, announced, since, seconds, ...(isUpperBound && { isUpperBound }) };
 }

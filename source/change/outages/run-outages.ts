@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import type { HostConfig } from '../../host/inventory.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
 import { unitStart } from '../../remote/unit.ts';
 import { expectedUnits } from '../applications/baseline.ts';
@@ -9,10 +10,13 @@ import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import type { SavedState } from '../saved-state.ts';
 import { restOfJob } from '../steps/job.ts';
-import { type Step, stopsWeave } from '../steps/step.ts';
+import { restartCommand } from '../steps/restart-together.ts';
+import { receivingHosts, type Step, stopsWeave } from '../steps/step.ts';
+import { restartsTogether } from './missed-restart.ts';
 import {
   beginOutage,
   type HostOutage,
+  restartedPeersSeeing,
   runsOldWeave,
   savedOutages,
   settleOutage,
@@ -21,20 +25,33 @@ import {
 
 // Keeps the outages in the saved state of a run up to date.
 
+/** Returns the context with the run's latest saved state. Its own copy of that lags until the next poll. */
+const withLatestState = ({ saved }: Run, context: CheckContext): CheckContext =>
+  context.saved === saved ? context : { ...context, saved };
+
 const settledOutages = ({ id, saved }: Run, context: CheckContext | null): readonly HostOutage[] =>
   savedOutages(saved).map((outage) => (context ? settleOutage(context, outage, id) : outage));
 
-/** Returns the outages without those of a stop that has turned out not to have run. */
-const realOutages = (run: Run, context: CheckContext): readonly HostOutage[] =>
-  settledOutages(run, context).filter(
-    ({ host, open }) => !open || !runsOldWeave({ ...context, saved: run.saved }, host),
+/** Returns the outages without those of a stop that has turned out to have run nowhere. */
+function realOutages(run: Run, given: CheckContext): readonly HostOutage[] {
+  const context = withLatestState(run, given);
+  return settledOutages(run, context).filter(
+    ({ host, open }) => !open || open.isMissed || !runsOldWeave(context, host),
   );
+}
+
+/** Returns an outage as it is once its host gets the command again: nobody knows yet whether it misses that, too. */
+const withNewAttempt = (outage: HostOutage, { id }: Step): HostOutage =>
+  outage.open?.isMissed ? { ...outage, open: { step: id, oldStart: outage.open.oldStart } } : outage;
 
 /** Returns the saved state just before this step is sent. An outage that is still open goes on. */
 export function withOutagesOfStep(run: Run, step: Step, now: Millis): SavedState {
   const { context, saved } = run;
   if (context === null || !stopsWeave(step) || step.staysStopped) return saved;
-  const earlier = realOutages(run, context);
+  const receivers = receivingHosts(step, context);
+  const earlier = realOutages(run, context).map((outage) =>
+    receivers.includes(outage.host) ? withNewAttempt(outage, step) : outage,
+  );
   const begun = outagesOf(run, [step, ...restOfJob(allSteps(run), step)]).flatMap(({ hosts, lasts }) =>
     hosts
       .filter((id) => !earlier.some(({ host, open }) => open && host === id))
@@ -54,19 +71,37 @@ export const withoutOutagesOfStep = ({ saved, sent }: Run, { id }: Step): SavedS
 export const withSettledOutages = (run: Run, context: CheckContext): SavedState =>
   withOutages(run.saved, realOutages(run, context));
 
+/** Returns what the log says of an outage whose end was not seen: how it came about, and what ends it. */
+function openOutageFields(
+  run: Run,
+  context: CheckContext | null,
+  host: HostConfig,
+  open: NonNullable<HostOutage['open']>,
+): Partial<LoggedOutage> {
+  const step = allSteps(run).find(({ id }) => id === open.step);
+  const units = expectedUnits(run.saved, host.address);
+  // The old weave may still run there, and `systemctl start` would then do nothing.
+  const isTogether = open.isMissed || (step !== undefined && restartsTogether(step));
+  const isCutOff = open.isMissed && (!context || restartedPeersSeeing(context, host.address).length === 0);
+  return {
+    startCommand: (isTogether ? restartCommand(host, context) : unitStart(host)).says,
+    ...(units.length > 0 && { unitsCommand: typedSystemctl('start', ...units) }),
+    isJob: step?.job !== undefined,
+    ...(isTogether && { isTogether }),
+    ...(isCutOff && { isCutOff }),
+  };
+}
+
 /** Returns the outages of a run as they are known now. */
-export const currentOutages = (run: Run): readonly LoggedOutage[] =>
-  settledOutages(run, run.context).flatMap(({ open, since, ...outage }) => {
+export function currentOutages(run: Run): readonly LoggedOutage[] {
+  const context = run.context && withLatestState(run, run.context);
+  return settledOutages(run, context).flatMap(({ open, since, ...outage }) => {
     const host = run.procedure.hosts.find(({ address }) => address === outage.host);
     if (host === undefined) return [];
-    const units = expectedUnits(run.saved, host.address);
     return {
       ...outage,
       since: since === null ? null : new Date(since * 1000).toISOString(),
-      ...(open && {
-        startCommand: unitStart(host).says,
-        ...(units.length > 0 && { unitsCommand: typedSystemctl('start', ...units) }),
-        isJob: allSteps(run).some(({ id, job }) => job && id === open.step),
-      }),
+      ...(open && openOutageFields(run, context, host, open)),
     };
   });
+}

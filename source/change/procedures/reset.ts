@@ -165,6 +165,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     steps: (saved) => [
       resetPreCheck(target, resetTarget),
       stopStep(restart, {
+        isUrgent: true,
         staysStopped: !member,
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [

@@ -23,7 +23,7 @@ import {
   describeTrafficFaults,
   describeUnproved,
   trafficAsBefore,
-  warnOfOldTrafficFaults,
+  warnOfTrafficFaults,
   withoutContainerFaults,
 } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
@@ -54,9 +54,28 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     title: 'Test traffic',
     why: 'This finds faults that exist before the change.',
     action: { kind: 'check-only', traffic: { hosts: before } },
-    preconditions: [warnOfOldTrafficFaults],
+    preconditions: [warnOfTrafficFaults('Traffic was already failing before this change.')],
     saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
   });
+
+/**
+ * Returns that step for a change whose first step can't wait for it. It has an id of its own, because a console that
+ * resumes takes all steps before the recorded one for done, and earlier releases have recorded the test before the stop.
+ */
+const lateBaselineStep = (scope: TrafficScope): Step => ({
+  ...baselineStep(scope),
+  id: 'traffic-after-stop',
+  why: 'This finds faults that the other peers have among themselves.',
+  preconditions: [warnOfTrafficFaults('Traffic between the other peers is failing.')],
+});
+
+/** Returns the first traffic test of a change, and the index of the step that it follows; null if it has none. */
+function placeBaseline(steps: readonly Step[], scope: TrafficScope) {
+  if (scope.before.length === 0) return null;
+  return steps[1]?.isUrgent
+    ? { after: 1, step: lateBaselineStep(scope) }
+    : { after: 0, step: baselineStep(scope) };
+}
 
 /** Whether a step leaves the path of traffic alone: it only checks, or is an edit that restarts nothing. */
 export const leavesTrafficAlone = (step: Step): boolean =>
@@ -191,8 +210,8 @@ function isTestPostponed(start: Step, step: Step, next: Step | undefined): boole
 }
 
 /**
- * Adds the proof of traffic to the steps of a change: a test after the pre-check, one after each start of weave,
- * and one in the final check.
+ * Adds the proof of traffic to the steps of a change: a test after the pre-check, or after an urgent first step, one
+ * after each start of weave, and one in the final check.
  */
 export const withTrafficTests = (
   steps: readonly Step[],
@@ -202,9 +221,10 @@ export const withTrafficTests = (
   const result: Step[] = [];
   // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
+  const baseline = placeBaseline(steps, scope);
   for (const [index, step] of steps.entries()) {
     result.push(step.id === FINAL_CHECK_ID ? withFinalTest(step, saved, scope) : step);
-    if (index === 0 && scope.before.length > 0) result.push(baselineStep(scope));
+    if (index === baseline?.after) result.push(baseline.step);
     if (commandOf(step)?.weave === 'starts' && !step.isTestedAtEnd) untestedStart = step;
 
     const startedHost: Step['on'] = untestedStart?.on ?? null;

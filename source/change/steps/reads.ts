@@ -98,3 +98,15 @@ export const probeOptionsFor = (
     }),
   };
 };
+
+/** Whether a reading with the options `given` has every fact that one with the options `wanted` would have. */
+export function readsAllOf(given: ProbeOptions, wanted: ProbeOptions): boolean {
+  const { files, ask = [], portOf, writes = [], units = [], ...flags } = wanted;
+  if (given.files && !files) return false;
+  return (
+    (Object.keys(flags) as (keyof typeof flags)[]).every((name) => !flags[name] || given[name]) &&
+    ask.every((entry) => given.ask?.includes(entry) && given.portOf?.(entry) === portOf?.(entry)) &&
+    writes.every((path) => given.writes?.includes(path)) &&
+    units.every((name) => given.units?.includes(name))
+  );
+}

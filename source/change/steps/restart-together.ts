@@ -34,6 +34,7 @@ import {
   allRestarted,
   captureStarts,
   noPeerIsAway,
+  onceAllRestarted,
   unlessPeerIsAway,
   wasStartedSince,
 } from '../checks/service/together.ts';
@@ -60,6 +61,12 @@ function needsStopAndStart(context: CheckContext, id: HostAddress): boolean {
   return outlivesUnit(context, id) || (applications !== undefined && restartStartsTooMuch(applications));
 }
 
+/** Returns the command that restarts weave on a host, whether it runs or not. */
+export const restartCommand = (host: HostConfig, context: CheckContext | null) =>
+  context !== null && needsStopAndStart(context, host.address)
+    ? unitAndWeaveRestart(host)
+    : unitRestart(host);
+
 /**
  * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all`
  * are linked again with their names and addresses. No precondition demands working links, so the step can also
@@ -75,12 +82,9 @@ export const restartTogetherStep = (
   const isBack = (host: HostAddress, context: CheckContext): boolean =>
     wasStartedSince(context, stepId, host) &&
     allPass(runChecks([runsNow(host), weaveAnswers(host)], context, host));
-  const action = parallelAction(
-    hosts,
-    (host, context) =>
-      needsStopAndStart(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host),
-    { retry: { isDone: isBack, title: (rest) => msg`Retry the restart on ${listHosts(rest)}` } },
-  );
+  const action = parallelAction(hosts, restartCommand, {
+    retry: { isDone: isBack, title: (rest) => msg`Retry the restart on ${listHosts(rest)}` },
+  });
   // A restart is proved by a new start time, so save the old one of each host that gets the command in this attempt.
   const saveBefore = (context: CheckContext) => {
     const receivers = action.parallel?.commands(context)?.map(({ on }) => on) ?? restarting;
@@ -105,10 +109,12 @@ export const restartTogetherStep = (
         restarting.flatMap((host) => [runsNow(host), peerNameUnchanged(host), addressesRestored(host)]),
       ),
       allPeersAnswer(all),
-      noPartition(all),
-      ringsAgree(all),
-      ...sameNetworkSettings(all, { version: false }),
-      ...postconditions,
+      ...[
+        noPartition(all),
+        ringsAgree(all),
+        ...sameNetworkSettings(all, { version: false }),
+        ...postconditions,
+      ].map((check) => onceAllRestarted(stepId, restarting, check)),
     ],
     wait: {
       timeout: 60_000,

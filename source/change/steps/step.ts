@@ -100,6 +100,8 @@ export type Step = {
   readonly saveState?: (context: CheckContext) => SavedState;
   /** Like `saveState`, for what hosts soon forget. It is called until the step begins, which was entered at `since`. */
   readonly observe?: (context: CheckContext, since: Millis) => SavedState;
+  /** Set on a first step that ends an ongoing harm, and so comes before the first traffic test. */
+  readonly isUrgent?: true;
   /** Set if no traffic test follows this start of weave, because the final check tests several at once. */
   readonly isTestedAtEnd?: true;
   /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */

@@ -1,3 +1,6 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { HostOutcome } from '../../change/engine/parallel-outcome.ts';
 import type { BatchCommand } from '../../change/engine/run.ts';
 import type { HostCommand } from '../../change/steps/action.ts';
@@ -23,14 +26,19 @@ type SendParts = HostAccess & {
   readonly onProgress: (progress: Progress) => void;
 };
 
-/** Builds the outcome of a command that was not sent, for the reason in `text`. */
-const unsent = (text: string): Outcome => ({
+/** Builds the outcome of a command that was not sent, for the reason in `message`. */
+const unsent = (message: Message): Outcome => ({
   kind: 'unsent',
-  why: { kind: 'closed', layer: 'ssh', text },
+  why: {
+    kind: 'closed',
+    layer: 'ssh',
+    text: render(message),
+    ...(typeof message !== 'string' && { message }),
+  },
 });
 
 /** Returns the outcomes of commands of which none was sent. */
-export const noneSent = (commands: readonly HostCommand[], why: string): readonly HostOutcome[] =>
+export const noneSent = (commands: readonly HostCommand[], why: Message): readonly HostOutcome[] =>
   commands.map(({ on }) => ({ on, outcome: unsent(why) }));
 
 /** Returns the commands with the check of the lock in front of each, or why one of them may not be sent now. */
@@ -60,8 +68,9 @@ export const sendCommands = async (
   const problem = logIntents();
   if (problem !== null) return noneSent(commands, problem);
   // Ask the hosts themselves: if this machine was paused, it may have lost the lock without noticing.
-  const isProven = await lock.prove(commands.map(({ on }) => on));
-  if (!isProven) return noneSent(commands, 'the lock did not answer on a majority of the peers.');
+  const { hasMajority, silent } = await lock.prove([...new Set(commands.map(({ on }) => on))]);
+  if (!hasMajority) return noneSent(commands, 'the lock did not answer on a majority of the peers.');
+  if (silent.length > 0) return noneSent(commands, msg`the lock did not answer on ${listHosts(silent)}.`);
   // Logging and proving the lock may have taken long.
   const finalCheck = fenceAll(commands, lock);
   if (!finalCheck.ok) return noneSent(commands, `${finalCheck.why}.`);

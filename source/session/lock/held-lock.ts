@@ -6,7 +6,8 @@ import { type ChangeEnding, formatLockNote } from '../../lock/note.ts';
 import { type LockStep, leaseToken, recordPrefix } from '../../lock/record.ts';
 import {
   buildLockReport,
-  hasAnsweredHeartbeat,
+  type HeartbeatAnswers,
+  heartbeatAnswers,
   isStepWritten,
   type LockReport,
   whyCannotSend,
@@ -37,10 +38,10 @@ export interface HeldLock {
   /** Writes the step to the peers. True once a majority has it; false on timeout or if the lock isn't held. */
   announce(step: LockStep, limit?: Millis): Promise<boolean>;
   /**
-   * Sends a heartbeat. True once these peers and a majority answered it, false on timeout. Call right before each
-   * command: a VM that was paused doesn't notice the lost time, and may have lost the lock.
+   * Sends a heartbeat, and waits until these peers and a majority have answered it. Call right before each command: a
+   * VM that was paused doesn't notice the lost time, and may have lost the lock.
    */
-  prove(peers: readonly HostAddress[], limit?: Millis): Promise<boolean>;
+  prove(peers: readonly HostAddress[], limit?: Millis): Promise<HeartbeatAnswers>;
   /**
    * Returns a wrapper that makes a command check the lock on this peer, or why none may be sent. Call it right before
    * each command: the answer is valid only now.
@@ -138,9 +139,9 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
       dispatch({ kind: 'prove' });
       const sentHeartbeat = state.beat;
       return waitUntil(transitions, () => {
-        // `hasAnsweredHeartbeat` also requires answers from enough peers to hold the lock.
-        if (peers.every((peer) => hasAnsweredHeartbeat(state, peer, sentHeartbeat))) return true;
-        if (state.phase.kind !== 'held' || now() >= deadline) return false;
+        const answers = heartbeatAnswers(state, peers, sentHeartbeat);
+        const isProven = answers.hasMajority && answers.silent.length === 0;
+        if (isProven || state.phase.kind !== 'held' || now() >= deadline) return answers;
         return null; // Keep waiting.
       });
     },

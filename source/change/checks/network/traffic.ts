@@ -198,20 +198,21 @@ const trafficCheck = (id: string, run: (test: TrafficTest, context: CheckContext
     context.traffic ? run(context.traffic.test, context) : unreadResult('Traffic was not tested yet.'),
   );
 
-/** Warns of faults that the traffic has before the change. They never block: the change may be what mends them. */
-export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (test, context) => {
-  if (test.hosts.length === 0) return unchecked('Weave runs nowhere yet, so there is no traffic to test.');
-  const faults = describeTrafficFaults(test, context);
-  const untested = describeUntested(test);
-  if (faults.length > 0)
-    return faultResult(warn, [
-      { text: 'Traffic was already failing before this change.' },
-      ...faults,
-      ...untested.map((text) => ({ text })),
-    ]);
-  if (untested.length === 0) return trafficVerdict(test) === 'ok' ? null : unchecked(describeUnproved(test));
-  return warn(joinMessages(["This change can't prove all traffic.", ...untested]));
-});
+/**
+ * Warns of faults that the first test of a change finds, after the sentence `summary`. They never block: the change may
+ * be what mends them.
+ */
+export const warnOfTrafficFaults = (summary: string): Check =>
+  trafficCheck('traffic-before', (test, context) => {
+    if (test.hosts.length === 0) return unchecked('Weave runs nowhere yet, so there is no traffic to test.');
+    const faults = describeTrafficFaults(test, context);
+    const untested = describeUntested(test);
+    if (faults.length > 0)
+      return faultResult(warn, [{ text: summary }, ...faults, ...untested.map((text) => ({ text }))]);
+    if (untested.length === 0)
+      return trafficVerdict(test) === 'ok' ? null : unchecked(describeUnproved(test));
+    return warn(joinMessages(["This change can't prove all traffic.", ...untested]));
+  });
 
 /** Checks that the traffic has no fault that it didn't have before the change. */
 export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) => {

@@ -7,6 +7,7 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   checkOn,
   mandatoryCheckOn,
   mergeIssues,
@@ -79,12 +80,23 @@ export const wasStartedSince = (context: CheckContext, step: string, id: HostAdd
   return Boolean(before && start && !before.includes(start));
 };
 
+/** Says which of the hosts that were read still have the weave from before `captureStarts`; null if none has. */
+function pendingRestartIssue(context: CheckContext, step: string, ids: readonly HostAddress[]): CheckIssue {
+  const notRestarted = hostsWhere(context, ids, (_, id) => !wasStartedSince(context, step, id));
+  return notRestarted.length === 0 ? null : msg`Weave was not restarted on ${listHosts(notRestarted)} yet.`;
+}
+
 /** Checks that weave was started on all these hosts since `captureStarts`. */
 export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =>
-  checkOn(ids, 'restarted', 'Weave was restarted on every host', (context) => {
-    const notRestarted = hostsWhere(context, ids, (_, id) => !wasStartedSince(context, step, id));
-    return mergeIssues([
-      notRestarted.length === 0 ? null : msg`Weave was not restarted on ${listHosts(notRestarted)} yet.`,
-      ...ids.map((id) => issueIfNotRead(context, id)),
-    ]);
-  });
+  checkOn(ids, 'restarted', 'Weave was restarted on every host', (context) =>
+    mergeIssues([pendingRestartIssue(context, step, ids), ...ids.map((id) => issueIfNotRead(context, id))]),
+  );
+
+/**
+ * Returns the check, changed so that it only names the hosts that are still to restart while there are any. What else
+ * it would find follows from that, and its advice would lead away from the restart.
+ */
+export const onceAllRestarted = (step: string, ids: readonly HostAddress[], original: Check): Check => ({
+  ...original,
+  run: (context) => mergeIssues([pendingRestartIssue(context, step, ids)]) ?? original.run(context),
+});

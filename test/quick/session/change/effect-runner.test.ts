@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { render } from '../../../../source/base/text/render.ts';
 import { block, withReads } from '../../../../source/change/checks/check.ts';
 import { openRun } from '../../../../source/change/engine/open-run.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
@@ -7,6 +8,7 @@ import { undoByHand } from '../../../../source/change/steps/undo.ts';
 import { type HostReading, type HostState, newHostState } from '../../../../source/host/host-state.ts';
 import type { HostAddress } from '../../../../source/host/inventory.ts';
 import type { LockStep } from '../../../../source/lock/record.ts';
+import type { HeartbeatAnswers } from '../../../../source/lock/report.ts';
 import { unitStop } from '../../../../source/remote/unit.ts';
 import { runEffects } from '../../../../source/session/change/effect-runner.ts';
 import type { HeldLock } from '../../../../source/session/lock/held-lock.ts';
@@ -36,11 +38,11 @@ const stop = step({
 /** A change that is blocked at its pre-check, or has these steps. The test says when a reading ends. */
 const open = ({
   steps,
-  proven = true,
+  answers = { hasMajority: true, silent: [] },
   hosts = [],
 }: {
   readonly steps?: readonly Step[];
-  readonly proven?: boolean;
+  readonly answers?: HeartbeatAnswers;
   readonly hosts?: readonly HostState[];
 } = {}) => {
   const { clock, advance } = fakeClock(100_000);
@@ -84,7 +86,7 @@ const open = ({
     }),
     subscribe: () => () => {},
     announce: async (at) => announced.push(at) > 0,
-    prove: async () => proven,
+    prove: async () => answers,
     fenceOf: () => ({ ok: true, wrap: (command) => command }),
     leave: async (how) => {
       left.push(how);
@@ -225,21 +227,24 @@ it('tells the peers at each step whether nothing was done yet, only earlier step
   ]);
 });
 
-it('sends no command unless the lock is proven right before it', async () => {
-  const { maintenance, pass, confirm, announced } = open({ steps: [stop], proven: false });
+it.each([
+  ['a majority of the peers', { hasMajority: false, silent: [host('h1')] }],
+  [host('h1'), { hasMajority: true, silent: [host('h1')] }],
+])('sends no command if the lock is not proven right before it on %s', async (where, answers) => {
+  const { maintenance, pass, confirm, announced } = open({ steps: [stop], answers });
   await pass(1_000);
   confirm();
   await pass(1_000);
   expect(announced[1]).toMatchObject({ id: 'stop', sent: 'this', place: { index: 1, of: 1 } });
-  expect(maintenance.snapshot().run.phases[0]).toMatchObject({
-    phase: 'failed',
-    changed: 'no',
-    why: 'It was not sent: the lock did not answer on a majority of the peers.',
-  });
+  const [phase] = maintenance.snapshot().run.phases;
+  expect(phase).toMatchObject({ phase: 'failed', changed: 'no' });
+  expect(phase && 'why' in phase && render(phase.why)).toBe(
+    `It was not sent: the lock did not answer on ${where}.`,
+  );
 });
 
 it('takes back that a command may have run, once it knows that it was not sent', async () => {
-  const { pass, confirm, announced } = open({ steps: [stop], proven: false });
+  const { pass, confirm, announced } = open({ steps: [stop], answers: { hasMajority: false, silent: [] } });
   await pass(1_000);
   confirm();
   await pass(3_000);

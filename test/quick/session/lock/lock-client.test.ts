@@ -234,7 +234,7 @@ describe('holding the lock', () => {
 
   it('needs a fresh heartbeat before a command, because a paused VM can’t trust its clock', async () => {
     await lock.announce(step);
-    expect(await lock.prove(['p1'])).toBe(true);
+    expect(await lock.prove(['p1'])).toEqual({ hasMajority: true, silent: [] });
     // Our clocks stopped. Meanwhile the leases expired and somebody else took them.
     const steal = (peer: string) => {
       at(peer).peer.lease = null;
@@ -247,9 +247,12 @@ describe('holding the lock', () => {
       return proven;
     };
     steal('p3');
-    expect(await prove('p1', 'p3')).toEqual([true, false]);
+    expect(await prove('p1', 'p3')).toEqual([
+      { hasMajority: true, silent: [] },
+      { hasMajority: true, silent: ['p3'] },
+    ]);
     steal('p2');
-    expect(await prove('p1')).toEqual([false]);
+    expect(await prove('p1')).toMatchObject([{ hasMajority: false }]);
   });
 });
 

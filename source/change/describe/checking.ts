@@ -1,0 +1,52 @@
+import { formatDuration, listHosts, lowerFirst } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
+import { batchCandidates } from '../engine/batch.ts';
+import type { Run } from '../engine/run.ts';
+import { unreadGroupHosts } from '../engine/step-readings.ts';
+import { currentTask } from '../engine/tasks.ts';
+import { hostsToRead } from '../steps/reads.ts';
+import { type Step, trafficOf } from '../steps/step.ts';
+import { type DraftPanel, indentedLine, leaveAction, line, panel } from './panel.ts';
+
+// The panel of a step whose checks wait for readings of its hosts, or for a traffic test.
+
+/** A shorter check gets no clock and no details, which would only flicker. */
+const DETAILS_AFTER: Millis = 2_000;
+
+/** Says what is being checked before a step. */
+function checkingText(run: Run, step: Step): Message {
+  if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
+  if (run.at === 0) return 'Checking all hosts once more before the first step.';
+  if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
+  const title = currentTask(run)?.title ?? step.title;
+  return msg`Checking before the next step: ${lowerFirst(title)}`;
+}
+
+/** Says which readings and which test the step has asked for at `since`, and has not got yet. */
+function pendingWork(run: Run, step: Step, since: Millis): readonly Message[] {
+  const { readings, traffic } = run.context ?? {};
+  const needed = [step, ...batchCandidates(run, step)].flatMap(hostsToRead);
+  const unread = needed.filter((id) => (readings?.get(id)?.at ?? Number.NEGATIVE_INFINITY) < since);
+  const hosts = [...new Set([...unread, ...unreadGroupHosts(run, step)])];
+  const test = traffic?.step === step.id && traffic.at >= since ? undefined : trafficOf(step);
+  return [
+    ...(hosts.length > 0 ? [msg`Reading the files, units and containers of ${listHosts(hosts)}`] : []),
+    ...(test ? [msg`Testing the traffic of ${listHosts(test.only ? [test.only] : test.hosts)}`] : []),
+  ];
+}
+
+/** Builds the panel of a step that is being checked since that time. */
+export function checkingPanel(run: Run, step: Step, since: Millis, now: Millis): DraftPanel {
+  const hasDetails = now - since >= DETAILS_AFTER;
+  const pending = hasDetails ? pendingWork(run, step, since) : [];
+  return panel(
+    'busy',
+    'checking',
+    [
+      line(checkingText(run, step), { right: hasDetails ? formatDuration(now - since) : '' }),
+      ...(pending.length > 0 ? ['', ...pending.map((text) => indentedLine(text, 'plain', '◐ '))] : []),
+    ],
+    [leaveAction(run)],
+  );
+}
