@@ -1,3 +1,4 @@
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -23,7 +24,7 @@ function hostsWithoutRestart({ phases, at, sent }: Run, step: Step, context: Che
   return stepHosts(step).filter((id) => {
     const isReadSince = (context.readings.get(id)?.at ?? Number.NEGATIVE_INFINITY) >= phase.since;
     const hasJobBegun = step.job !== undefined && findJobPart(context, id, step.job, step.id) !== undefined;
-    const isIdle = lookUpHost(context, id).facts?.running === false;
+    const isIdle = knownValue(lookUpHost(context, id).facts?.running) === false;
     return isReadSince && isIdle && !hasJobBegun && runsOldWeave(context, id) === true;
   });
 }

@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
@@ -73,6 +74,11 @@ export function runsOldWeave(context: CheckContext, id: HostAddress): boolean | 
   return container.status === 'running' && open?.oldStart === startWord(context, id);
 }
 
+/** Whether this step was sent to stop a weave that is gone by now. */
+export const hasEndedOldWeave = (context: CheckContext, id: HostAddress, step: string): boolean =>
+  savedOutages(context.saved).some(({ host, open }) => host === id && open?.step === step) &&
+  runsOldWeave(context, id) === false;
+
 /** Returns the outage that begins if this step is sent now; none if weave is stopped already. */
 export function beginOutage(
   context: CheckContext,
@@ -132,7 +138,7 @@ export function settleOutage(context: CheckContext, outage: HostOutage, change: 
   if (open === undefined) return outage;
   if (!isBack(context, host, open.oldStart))
     return open.isMissed ? settleMissedRestart(context, outage) : outage;
-  const job = lookUpHost(context, host).facts?.job;
+  const job = knownValue(lookUpHost(context, host).facts?.job);
   const parts = job?.change === change && job.parts[0]?.step === open.step ? job.parts : [];
   const startedAt = startTime(context, host);
   const lastEnd = parts.at(-1)?.end;
