@@ -35,6 +35,7 @@ import { hasOwnRing } from '../cluster/members/signs.ts';
 import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
 import { hostsInState, type RuleResult } from '../cluster/rules/rule.ts';
+import { knownValue } from '../host/facts/known.ts';
 import { currentHost, type Host, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { unitName } from '../remote/unit.ts';
@@ -122,8 +123,10 @@ export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
   readonly directory: PeerDirectory;
-  /** The hosts that the running change is about. */
+  /** The hosts that the running change is about, and those in `restarting`. */
   readonly changing: readonly HostAddress[];
+  /** The other peers that are not ready because they are at a restart, which a console has told them to finish alone. */
+  readonly restarting: readonly HostAddress[];
   readonly brokenLinks: readonly BrokenLink[];
 };
 
@@ -135,13 +138,19 @@ const isAtRest = ({ state, host }: PeerView): boolean => {
   return unitState !== 'activating' && unitState !== 'deactivating';
 };
 
+const isRestarting = ({ state, host }: PeerView): boolean =>
+  state !== 'ready' && state !== 'silent' && knownValue(currentHost(host).facts?.restarting) === true;
+
 /**
  * Prepares a view for the `report…` functions. A running change stops weave and edits files on its hosts, which must
  * not be reported as problems. So the facts and the broken links of those hosts are left out meanwhile.
  */
 export const createFindingContext = (view: ClusterView): FindingContext => {
   const { change, outside: nonMembers, elsewhere: hostsOfOtherClusters, faults } = view;
-  const changing = changedHosts(change);
+  const restarting = view.peers
+    .filter((peer) => isRestarting(peer) && !changedHosts(change).includes(peer.id))
+    .map(({ id }) => id);
+  const changing = [...changedHosts(change), ...restarting];
   const hasFailedToJoin = (host: HostState) =>
     addedHosts(change).includes(host.peer.address) && hasOwnRing(view, host);
 
@@ -165,7 +174,7 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
     const isAffectedByChange = changing.includes(to) || changing.includes(fault.from);
     if (!isAffectedByChange) brokenLinks.push({ to, ...fault });
   }
-  return { ...view, changing, directory: view.identities.directory, peers, spares, brokenLinks };
+  return { ...view, changing, restarting, directory: view.identities.directory, peers, spares, brokenLinks };
 };
 
 /** The `because` text of the findings that say that a peer made a second cluster instead of joining. */

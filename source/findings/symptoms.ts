@@ -2,6 +2,7 @@ import { groupsBy } from '../base/majority.ts';
 import { hostsWithVerb, listHosts } from '../base/text/formatting.ts';
 import { allHostRefs, msg, shellRef } from '../base/text/message.ts';
 import type { Millis } from '../base/time.ts';
+import { changedHosts } from '../cluster/cluster-view.ts';
 import { describePeer, peerStatus } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
@@ -161,7 +162,8 @@ const withMorePeers = (finding: Found, more: readonly HostAddress[]): Found => (
 });
 
 /** Reports the peers among `ids` on which a change is running. */
-const reportBeingChanged = ({ changing }: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
+const reportBeingChanged = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
+  const changing = changedHosts(context.change);
   const beingChanged = ids.filter((id) => changing.includes(id));
   return findingAbout(beingChanged, {
     id: 'being-changed',
@@ -170,6 +172,19 @@ const reportBeingChanged = ({ changing }: FindingContext, ids: readonly HostAddr
     title: msg`A change is under way on ${allHostRefs(changing)}`,
     because: 'The peer is not ready meanwhile.',
     remedy: 'Wait until the change is finished.',
+  });
+};
+
+/** Reports the peers among `ids` that finish a restart by themselves. It is a warning, since nobody may be watching. */
+const reportRestarting = ({ restarting }: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
+  const peers = ids.filter((id) => restarting.includes(id));
+  return findingAbout(peers, {
+    id: 'being-changed',
+    severity: 'warning',
+    title: msg`${hostsWithVerb(peers, 'is', 'are')} still restarting`,
+    because:
+      'A change has begun a restart of weave there, which needs no console. Until its end, containers there are cut off.',
+    remedy: 'Wait, and look again.',
   });
 };
 
@@ -207,5 +222,6 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
     ...all.map((finding) => withMorePeers(finding, peersByExplanation.get(finding) ?? [])),
     ...reportByState(context, unexplainedPeers),
     ...reportBeingChanged(context, unexplainedPeers),
+    ...reportRestarting(context, unexplainedPeers),
   ];
 };

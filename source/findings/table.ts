@@ -288,7 +288,7 @@ export const findingTable = {
   leftover: {},
   // Weave is still starting, or runs without address allocation. Remedy: Read its log.
   'not-ready': { isSymptom: true },
-  // Note: a host is not ready because a change is working on it. Remedy: Wait.
+  // A host is not ready because a change is working on it, or because it is finishing a restart by itself. Remedy: Wait.
   'being-changed': { isSymptom: true },
 } as const satisfies Record<string, Traits>;
 

@@ -12,6 +12,7 @@ import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
 import { isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
+import { savedOutages } from '../outages/outages.ts';
 import { beginsJob } from '../steps/job.ts';
 import { commandOf, type Progress, type Step, stableTime, stepHosts } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
@@ -238,9 +239,10 @@ export const verifyingPanel = (
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
 export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): DraftPanel => {
   const checks = checkStatusLines(run, phase.checks, '?');
+  const isPartial = savedOutages(run.saved).some(({ open }) => open?.step === step.id && open.isMissed);
   return panel(
     'unknown',
-    ['result unknown', 'it may have run'],
+    ['result unknown', isPartial ? 'it ran on only some hosts' : 'it may have run'],
     [
       line(msg`${step.title}: ${phase.why}`, { label: '? ' }),
       '',

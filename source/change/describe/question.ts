@@ -42,6 +42,7 @@ const questionTitle = (run: Run, step: Step, asked: readonly Step[]): Message =>
 
 /** Returns the answer to that question for the key bar: `start h6`, `update PEERS`. */
 const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message => {
+  if (partialRetryTitle(step, run.context) !== null) return 'retry';
   const groupLabel = hasGroupTitle(run, asked) ? step.group?.label?.(hostCount(asked)) : undefined;
   return groupLabel ?? step.label ?? lowerFirst(stepsTitle(run, asked));
 };

@@ -11,14 +11,19 @@ import { canGiveUp, needsNoResume } from '../engine/stop-rules.ts';
 import { summarizeProgress } from '../history/handover.ts';
 import { seemsDead } from '../history/next-change.ts';
 import { describeNextSteps, hostsToRemove, wayBackOf } from '../history/next-steps.ts';
+import { currentOutages } from '../outages/run-outages.ts';
 import { type DraftPanel, line, type PanelAction, panelAction } from './panel.ts';
 import { titleOfChange } from './titles.ts';
 
 // The two ways out of a step that doesn't come to an end: going on without a host, and giving the change up.
 
 /** Says how a host fails, as the dashboard would. */
-function describeSilentHost({ context }: Run, id: HostAddress): Message {
-  if (context === null || seemsDead(context.view, id)) return msg`${hostRef(id)} is down.`;
+function describeSilentHost(run: Run, id: HostAddress): Message {
+  const { context } = run;
+  // No peer sees a host that has missed a new password, although it runs.
+  const mayHaveMissedRestart = currentOutages(run).some(({ host, isTogether }) => host === id && isTogether);
+  if (context === null || (seemsDead(context.view, id) && !mayHaveMissedRestart))
+    return msg`${hostRef(id)} is down.`;
   if (isUnreachable(context, id))
     return msg`SSH doesn't reach ${hostRef(id)}, but weave may still run there.`;
   return msg`Weave on ${hostRef(id)} doesn't answer: ${lookUpHost(context, id).silence ?? 'no reply'}.`;

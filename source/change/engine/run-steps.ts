@@ -56,7 +56,7 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
 };
 
 /** Begins to check a step with what was read and tested at `since` or later. */
-const checkWithEarlierReadings = (run: Run, step: Step, since: Millis): RunUpdate =>
+export const checkWithEarlierReadings = (run: Run, step: Step, since: Millis): RunUpdate =>
   withEffects(withPhase(run, { phase: 'checking', since }), recordEffect(run, step), { kind: 'evaluate' });
 
 /**

@@ -22,7 +22,7 @@ import {
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
-import { enterStep, markStepVerified } from './run-steps.ts';
+import { checkWithEarlierReadings, markStepVerified } from './run-steps.ts';
 import {
   allSteps,
   currentStep,
@@ -305,7 +305,7 @@ export const recheckUncertain = (
 ): RunUpdate => {
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.uncertain);
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
-  if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context)) return enterStep(run, context.now);
+  if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context)) return checkWithEarlierReadings(run, step, phase.since);
   const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];

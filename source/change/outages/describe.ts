@@ -30,7 +30,7 @@ export const describeOutages = (outages: readonly LoggedOutage[]): readonly Mess
 function startAdvice({ announced, isJob, isTogether, isCutOff }: LoggedOutage): string {
   if (isCutOff) return 'Run there:';
   if (isTogether)
-    return 'A host that got the command starts it again by itself. If its containers stay cut off, run there:';
+    return 'A host that got the command finishes it by itself. If its containers stay cut off, run there:';
   if (isJob) return 'The host was told to start it again by itself. If weave stays down, run there:';
   if (announced === 'for-good')
     return "It doesn't start by itself. Finish this change if you can, because a start by hand may bring its old data back:";
@@ -41,10 +41,11 @@ function startAdvice({ announced, isJob, isTogether, isCutOff }: LoggedOutage): 
 export function describeOpenState(same: readonly [LoggedOutage, ...LoggedOutage[]]): Message {
   const [first] = same;
   const hosts = listHosts(same.map(({ host }) => host));
-  if (!first.isCutOff) return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}.`;
   const its = same.length === 1 ? 'its' : 'their';
   const time = first.since === null ? '' : ` at ${timeOfDay(first.since)}`;
-  return msg`${hosts} missed the restart${time}, and ${its} containers are cut off.`;
+  if (first.isCutOff) return msg`${hosts} missed the restart${time}, and ${its} containers are cut off.`;
+  if (first.isTogether) return msg`Weave on ${hosts} was not seen back from the restart${time}.`;
+  return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}.`;
 }
 
 /** Says which weave may be stopped or is cut off, since when, and what helps. Empty if all were seen back. */

@@ -95,3 +95,13 @@ export const running = defineFact({
   example: ['running no'],
   read: (fields) => knownIfParsed(parseYesNo(fields.first('running'))),
 });
+
+/** Whether the host is at a job, a restart of weave that it finishes by itself. Only root can tell. */
+export const restarting = defineFact<boolean>({
+  subject: 'job',
+  readWhen: 'always',
+  fields: { restarting: keep },
+  example: [],
+  read: (fields) => knownIfParsed(parseYesNo(fields.first('restarting'))),
+  ifSilent: () => knownFact(false),
+});

@@ -8,7 +8,7 @@ import { type Fact, readFact } from './fact.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
 import { bridge, firewall, iptables, leftBridge } from './path.ts';
-import { changes, job, keptAdditions, reclaimed, running } from './records.ts';
+import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
 import { scriptVersion, systemd, trial, upgrade } from './script.ts';
 
 /** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
@@ -30,6 +30,7 @@ export const factTable = {
   containerNames,
   scriptVersion,
   running,
+  restarting,
   images,
   inUse,
   iptables,

@@ -159,6 +159,13 @@ emit_tombstones() {
   else emit_unknown reclaimed unreadable "$file"; fi
 }
 
+# Prints whether the host is at a job. lock/fence.sh writes the name of its command into the file that it has flocked.
+emit_restarting() {
+  read_first_line "$state_dir/lock.running" && [ "$line" = restart-job ] || return 0
+  flock -n -s "$state_dir/lock.running" true
+  if [ $? = 1 ]; then emit restarting yes; fi
+}
+
 changes_awk=$(cat ./probe/changes.awk)
 
 # Prints what changes have meant to do, and how they ended. If the folder can't be read, the tombstones say so.
@@ -194,6 +201,8 @@ has_unit_failed() { contains "$unit_state" ActiveState=failed || contains "$unit
 
 main() {
   emit_account
+  # This comes early, so that it is about the same moment as the poll that has found weave silent.
+  emit_restarting
   emit_first_line machine-id "$machine_id_file"
   emit_first_line boot-id "$boot_id_file"
   emit_unit

@@ -99,6 +99,17 @@ describe('a restart', () => {
     expect([stops(), outages()]).toEqual([1, SHORT_OUTAGE]);
   });
 
+  it('is no hung or stopped weave for a console that knows of no change, while the host is at it', async () => {
+    const { site, untilDown } = await atStop('restart-peer');
+    await untilDown();
+    site.reopen();
+    const findings = async () =>
+      (await site.findings()).map(({ severity, title }) => `${severity}: ${title}`);
+    expect(await findings()).toEqual(['warning: h1 is still restarting']);
+    await site.pass(30_000);
+    expect(await findings()).toEqual([]);
+  });
+
   it('gives only a bound if weave was started once more before anybody looked', async () => {
     const { untilDown, resumeElsewhere, until, outages, h1 } = await atStop('restart-peer');
     await untilDown();

@@ -3,6 +3,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { isIp } from '../../../source/host/address.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
+import { JOB_NAME } from '../../../source/remote/job.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { LockPeer } from '../../support/lock/lock-peer.ts';
@@ -156,6 +157,7 @@ export const hostScript = async (
   login?: string,
 ): Promise<string> => {
   const [isBusy, changes] = [lock.running !== null, lock.changes()];
+  const isAtJob = lock.running === JOB_NAME;
   const { host, files, world, system } = machine;
   const [, path = '', script = '', , , , stateDir, salt = '', ...questions] = args;
   const marks = files.read(`${stateDir}/reclaimed`);
@@ -176,6 +178,7 @@ export const hostScript = async (
   return [
     `${HOST_BEGIN}\n`,
     is('hostname', host.name) + is('user', 'root') + is('uid', '0'),
+    isAtJob ? flag('restarting', true) : '',
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
     machine.dockerRuns ? '' : '! container docker-down\n',

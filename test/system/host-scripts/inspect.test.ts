@@ -10,6 +10,7 @@ import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { commandLine, revealInput } from '../../../source/remote/command.ts';
+import { JOB_NAME } from '../../../source/remote/job.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
 import { leftoverFacts } from '../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
@@ -105,6 +106,23 @@ describe('the reading of a host', () => {
     await gone;
     expect(running()).toBe(false);
     expect(readFileSync(at('state/lock.running'), 'utf8')).toBe('weave-rmpeer\n');
+  });
+
+  it.each([
+    [JOB_NAME, true],
+    ['weave-rmpeer', false],
+  ])('tells whether the host is restarting while %s runs, and not afterwards', async (name, isRestarting) => {
+    stubs();
+    const restarting = () => inspected('PEERS=a\n', { peer: { stateDir: at('state') } }).restarting;
+    mkdirSync(at('state'), { recursive: true });
+    writeFileSync(at('state/lock.running'), `${name}\n`);
+    const holder = spawn('flock', ['-x', at('state/lock.running'), 'sh', '-c', 'echo held; exec cat']);
+    await once(holder.stdout, 'data');
+    const meanwhile = restarting();
+    const gone = once(holder, 'exit');
+    holder.stdin.end();
+    await gone;
+    expect([meanwhile, restarting()]).toMatchObject([{ value: isRestarting }, { value: false }]);
   });
 
   it('reads a unit whole, and shows no secret of it', () => {
