@@ -305,7 +305,8 @@ export const recheckUncertain = (
 ): RunUpdate => {
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.uncertain);
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
-  if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context)) return checkWithEarlierReadings(run, step, phase.since);
+  if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context))
+    return checkWithEarlierReadings(run, step, phase.since);
   const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];
