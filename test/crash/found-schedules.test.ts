@@ -320,6 +320,16 @@ it.each([
     'Add h1: done',
   ],
   [
+    'a dead host can be removed once its outdated mark is deleted',
+    'seed 713 peers 3 spares 2 names two-networks literal colleague; seen:calm#1+0s die h1; seen:calm#2+0s reimage h1; seen:calm#2+20s hand-add h1; seen:calm#3+0s die h1; seen:calm#4+0s new-machine h1; seen:calm#4+20s hand-add-short h1',
+    'Delete outdated marks',
+  ],
+  [
+    'an added host gets no undecided host from the PEERS that it copies',
+    'seed 849 peers 4 names two-networks literal colleague; seen:calm#1+0s hand-add-short h5; seen:calm#2+0s die h5; seen:calm#3+0s rotate-log h5; seen:calm#3+20s reimage h5; seen:calm#3+40s hand-add-halfway h5; seen:calm#3+60s hand-remove-halfway h3; seen:calm#3+80s hand-reboot h3',
+    'plans remove-peer',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -105,8 +105,9 @@ const nextPeerList = (
   const list = [...new Set(firstPeerList(context, settled))];
   const hosts = resolvePeerList(context, list);
   const missing = [...kept, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
+  const leftOut = [leaving, ...memberIds.filter((id) => !kept.includes(id))];
   return [
-    ...list.filter((_, index) => hosts[index] !== leaving),
+    ...list.filter((_, index) => !leftOut.includes(hosts[index])),
     ...missing.map((id) => added.get(id) ?? listEntryFor(context.view, id, [...added.values()])),
   ];
 };

@@ -1,4 +1,5 @@
 import { procedures } from '../../../source/change/procedures/index.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Wish } from '../changes.ts';
 import type { Site } from '../person.ts';
 import { formerAddress } from '../world/addresses.ts';
@@ -41,6 +42,7 @@ export class Truth {
         environmentFile,
         machine.host.up,
         machine.enabled,
+        machine.files.read(`${hostPaths.stateDir}/reclaimed`),
         weaver?.options,
         machine.host.volume !== null,
         weaver?.ring.tokens.map(({ owner }) => owner),
