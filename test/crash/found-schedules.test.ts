@@ -330,6 +330,11 @@ it.each([
     'plans remove-peer',
   ],
   [
+    'an add that was given up is not advised again once one of its hosts is removed',
+    'seed 251 peers 3 spares 2 literal; 70s add anna h4,h5; ran:unit-enable-now#1 reboot h5 25s; ran:write-environment#1 write-back receiver; seen:calm#1+20s come-back h1; seen:step#18 come-back h2; seen:calm#2 come-back h3; seen:calm#2 come-back h4; seen:calm#1 come-back h5',
+    'Remove h4: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -235,6 +235,9 @@ function isMoot({ space, faults }: FindingContext, { kind }: NextChange): boolea
 function reportAbandonedChange(context: FindingContext, change: AbandonedChange): Finding | [] {
   const hosts = changedHosts(change);
   const isOfHosts = hosts.length > 0 && procedures[change.kind].command !== 'sync';
+  // To run it again would bring back a host that was removed since. The whole logs may not tell of that yet.
+  const joining = procedures[change.kind].effect === 'adds' ? hosts : (change.newHosts ?? []);
+  if (joining.some((id) => stageOf(context, id).stage === 'removed')) return [];
   const affected = hosts.filter((id) => showsUnfinishedWork(context, change, id));
   if (isOfHosts ? affected.length === 0 : isMoot(context, change)) return [];
   const isLost = (id: HostAddress) => seemsDead(context, id);
