@@ -2,7 +2,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
-import { gapsInFacts } from '../../host/gaps.ts';
+import { gapsInFacts, polledGaps } from '../../host/gaps.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Fix, fixCommand } from '../finding.ts';
@@ -182,7 +182,13 @@ function hasNewGap(before: HostState, now: HostState): boolean {
   // What is read only of a running weave was never known of a stopped one.
   const report = currentReport(now) && currentReport(before);
   const gapsOf = ({ lastReading }: HostState) => (lastReading ? gapsInFacts(lastReading.facts, report) : []);
-  return gapsOf(now).some(({ subject }) => gapsOf(before).every((old) => old.subject !== subject));
+  const hasNewSubject = gapsOf(now).some(({ subject }) =>
+    gapsOf(before).every((old) => old.subject !== subject),
+  );
+  // A subject may have several facts.
+  const count = ({ lastReading }: HostState) =>
+    lastReading ? polledGaps(lastReading.facts, report?.ready === true).length : 0;
+  return hasNewSubject || count(now) > count(before);
 }
 
 /** Returns how much of a host answers: 2 if weave does, 1 if only SSH works, otherwise 0. */

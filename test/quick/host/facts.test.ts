@@ -91,3 +91,14 @@ it('a snapshot without a list of facts keeps the gaps of what its release has as
   const subjects = gapsInFacts(withoutUnaskedFacts(facts), null).map(({ subject }) => subject);
   expect(subjects).toContain('routes');
 });
+
+it('a failed reading is not hidden by a milder gap in the same subject', () => {
+  const facts = hostFacts({
+    container: { known: true, value: { status: 'exited', exitCode: 0, restartPolicy: 'no' } },
+    docker: { known: false, because: 'it is missing', reason: 'no-tool' },
+    leftovers: { known: false, because: 'docker failed', reason: 'failed' },
+  });
+  expect(gapsInFacts(facts, null).filter(({ subject }) => subject === 'docker')).toMatchObject([
+    { cause: 'failed' },
+  ]);
+});
