@@ -124,7 +124,7 @@ it.each([
     'restart-together',
     'No replica stays up for 2 names: pages.weave.local and orders.weave.local.',
   ],
-])('a restart of %s', (_, kind, expected) => {
+] as const)('a restart of %s', (_, kind, expected) => {
   expect(linesOf(changeOf(kind, five), worldWith({}))[0]).toBe(expected);
 });
 
