@@ -1,6 +1,5 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listHosts } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import type { Message } from '../../base/text/message.ts';
 import { describeApplications } from '../applications/plan.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
@@ -8,7 +7,7 @@ import type { Run } from '../engine/run.ts';
 import { buildTasks } from '../engine/tasks.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses } from '../steps/step.ts';
-import { describeLoss, describeTimeWithout, outagesOf } from './risks.ts';
+import { describeDuration, describeLoss, outagesOf } from './risks.ts';
 
 // What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.
 // These lines are never compared with a saved plan, and never repeat a question. A risk is the warning of a check instead.
@@ -23,13 +22,10 @@ const passingOutages: Expectation = (run, context) => {
     .map(({ hosts, lasts }) => ({ lasts, hosts: hosts.filter((id) => !isWeaveStopped(context, id)) }))
     .filter(({ hosts, lasts }) => lasts !== 'for-good' && hosts.length > 0);
   return groupsBy(outages, ({ lasts }) => `${lasts}`).map((alike) => {
-    const outage = { lasts: alike[0].lasts, hosts: [...new Set(alike.flatMap(({ hosts }) => hosts))] };
+    const hosts = [...new Set(alike.flatMap((outage) => outage.hosts))];
     const several = alike.length > 1 ? ', one host at a time' : ', all at the same time';
-    const time = `${describeTimeWithout(run, context, outage)}${outage.hosts.length > 1 ? several : ''}`;
-    return (
-      describeLoss(context, outage.hosts, time) ??
-      msg`Weave is down on ${listHosts(outage.hosts)} ${time}. No container there uses it now.`
-    );
+    const time = `${describeDuration(alike[0].lasts)}${hosts.length > 1 ? several : ''}`;
+    return describeLoss(context, hosts, time) ?? `Weave is down ${time}. No container uses it.`;
   });
 };
 

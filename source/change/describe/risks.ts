@@ -56,7 +56,8 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
 const areContainersKnown = (context: CheckContext, hosts: readonly HostAddress[]): boolean =>
   hosts.every((id) => lookUpHost(context, id).facts?.containers.known);
 
-function describeDuration(lasts: Outage['lasts'], slowness: number): string {
+/** Says how long an outage lasts. `slowness` is above 1 if a host is slow now. */
+export function describeDuration(lasts: Outage['lasts'], slowness = 1): string {
   if (lasts === 'for-good') return 'for good';
   if (lasts === 'until-started') return 'until weave is started again';
   return slowness > 1 ? `for about ${lasts} s, or longer on a slow host` : `for about ${lasts} s`;
@@ -74,7 +75,7 @@ function describeReturn(context: CheckContext, hosts: readonly HostAddress[]): s
 }
 
 /** Says how long the containers of an outage are without the weave network. */
-export function describeTimeWithout(run: Run, context: CheckContext, { hosts, lasts }: Outage): string {
+function describeTimeWithout(run: Run, context: CheckContext, { hosts, lasts }: Outage): string {
   const started = allSteps(run).filter(startsWeave).flatMap(stepHosts);
   const rejoins = lasts === 'for-good' && hosts.every((id) => started.includes(id));
   return rejoins ? describeReturn(context, hosts) : describeDuration(lasts, waitFactor(context.view));

@@ -1,6 +1,5 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { Finding } from '../../../source/findings/index.ts';
 import { type DefectName, mend } from './defects.ts';
 import { MUTE_LASTS, type Site } from './site.ts';
@@ -79,11 +78,7 @@ export const byHand: readonly Work[] = [
   mending('delete the route', /^Delete the route/, 'route into the range'),
   mending('switch iptables', /^Switch the host to iptables-legacy/, 'rules of an earlier weave'),
   mending('let the peers in', /^Let the peers in on h1: +iptables -I INPUT /, 'closed port'),
-  {
-    name: 'copy the script',
-    says: /^Copy the weave script/,
-    work: onEach(({ files }) => files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755)),
-  },
+  mending('copy the script', /^Copy the weave script/, 'deleted weave script'),
   mending('make room', /^Free some space/, 'full /run'),
   mending('disable the other unit', /^Disable one of them/, 'second unit'),
   mending('wait longer', /^To wait longer/, 'slow Docker'),

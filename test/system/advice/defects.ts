@@ -36,6 +36,9 @@ const defects = {
   'rules of an earlier weave': {
     probe: withField('firewall-other iptables-legacy weave\n= firewall-needs weave'),
   },
+  'deleted weave script': {
+    probe: replacing(/^= script-version .*/m, '! script-version missing /usr/local/bin/weave'),
+  },
   'closed port': { probe: withField('firewall-drops-link tcp policy') },
   'full /run': { probe: withField('short-of space /run') },
   'port of weave taken': { probe: replacing(/^= ports-known yes$/m, '$&\n= port-in-use tcp 1A7F 00000000') },

@@ -188,7 +188,7 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     row: ['ports-closed: let the peers in'],
   },
   'a deleted weave script': {
-    make: on('h2', ({ files }) => files.remove('bin/weave')),
+    make: onH2('deleted weave script'),
     row: ['start-will-fail: copy the script'],
   },
   'a pruned network': { make: onH2('pruned network'), row: ['docker-network-missing: create the network'] },

@@ -22,7 +22,7 @@ describe('a plan says the outage once, and without a warning', () => {
     [
       'a restart of a host without containers',
       changeOf('restart-peer', five, 'h1'),
-      'Weave is down on h1 for about 10 s. No container there uses it now.',
+      'Weave is down for about 10 s. No container uses it.',
     ],
     [
       'a maintenance',
@@ -45,7 +45,7 @@ describe('a plan says the outage once, and without a warning', () => {
       '3 containers on h2 h4 lose the weave network for about 6 s, all at the same time: db api web.',
     ],
   ])('of %s', (_, change, expected) => {
-    expect(linesAbout(change, /weave network|is down on|^▲.*container/)).toEqual([`• ${expected}`]);
+    expect(linesAbout(change, /weave network|Weave is down|^▲.*container/)).toEqual([`• ${expected}`]);
   });
 });
 
