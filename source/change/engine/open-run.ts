@@ -120,7 +120,7 @@ const resumedPhases = (
 
 /** Where an interrupted change stopped, and whether it can go on from there. */
 type ResumePoint = {
-  /** The index of the step that the lock record names; -1 if the procedure has no such step. */
+  /** The index of the step that the lock record names; -1 if the procedure has no such step there. */
   readonly recordedIndex: number;
   /** Whether the change must go back to the pre-check. */
   readonly startsAgain: boolean;
@@ -128,7 +128,9 @@ type ResumePoint = {
 
 const findResumePoint = (steps: readonly Step[], recordedStep: LockStep): ResumePoint => {
   const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
-  if (recordedIndex < 0) return { recordedIndex, startsAgain: true };
+  // Up to 0.6.0, the traffic test came before an urgent step. Its record must not make that step count as done.
+  const mayLackUrgentStep = recordedStep.sent === 'nothing' && steps[recordedIndex - 1]?.isUrgent;
+  if (recordedIndex < 0 || mayLackUrgentStep) return { recordedIndex: -1, startsAgain: true };
   // The record names the host to copy files from. A compromised peer could have forged that, so if a copy is still
   // to come, the pre-check must choose the host again.
   const hasCopyToCome = steps.slice(recordedIndex).some((step) => commandOf(step)?.file?.isCopy);

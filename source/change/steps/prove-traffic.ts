@@ -58,13 +58,9 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
   });
 
-/**
- * Returns that step for a change whose first step can't wait for it. It has an id of its own, because a console that
- * resumes takes all steps before the recorded one for done, and earlier releases have recorded the test before the stop.
- */
+/** Returns that step for a change whose first step can't wait for it. */
 const lateBaselineStep = (scope: TrafficScope): Step => ({
   ...baselineStep(scope),
-  id: 'traffic-after-stop',
   why: 'This finds faults that the other peers have among themselves.',
   preconditions: [warnOfTrafficFaults('Traffic between the other peers is failing.')],
 });
