@@ -59,7 +59,10 @@ describe('a saved plan', () => {
   const plan = planContent(restart, occupied);
 
   it('has the outage among its lines, and no warning of it', () => {
-    expect([plan.about.slice(0, 1), plan.warnings]).toEqual([[expect.stringContaining('about 10 s: db api.')], []]);
+    expect([plan.about.slice(0, 1), plan.warnings]).toEqual([
+      [expect.stringContaining('about 10 s: db api.')],
+      [],
+    ]);
   });
 
   it('holds although other containers run now', () => {
