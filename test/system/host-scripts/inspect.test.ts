@@ -6,6 +6,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { knownValue } from '../../../source/host/facts/known.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
@@ -92,7 +93,7 @@ describe('the reading of a host', () => {
 
   it('tells whether a command of a console still runs there, and disturbs none', async () => {
     stubs();
-    const running = () => inspected('PEERS=a\n', { peer: { stateDir: at('state') } }).running;
+    const running = () => knownValue(inspected('PEERS=a\n', { peer: { stateDir: at('state') } }).running);
     rmSync(at('state'), { recursive: true, force: true });
     expect(running()).toBe(false);
     mkdirSync(at('state'));
