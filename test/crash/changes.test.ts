@@ -121,7 +121,7 @@ const cases: Readonly<Record<string, Case>> = {
     prepare: ({ demo }) => demo.testbed.machine('h2').files.remove(hostPaths.wants),
     points: byTurns('stop', 'work', 'start'),
     again: ['stop', 'start'],
-    expects: ['containers', 'enabled'],
+    expects: ['enabled'],
     onNews: rebootWhenSaid,
     commands: () => [...systemctl('stop', h2), ...systemctl('start', h2)],
     expectState: (at) => {

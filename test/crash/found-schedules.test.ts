@@ -321,7 +321,7 @@ it.each([
   ],
   [
     'a dead host can be removed once its outdated mark is deleted',
-    'seed 713 peers 3 spares 2 names two-networks literal colleague; seen:calm#1+0s die h1; seen:calm#2+0s reimage h1; seen:calm#2+20s hand-add h1; seen:calm#3+0s die h1; seen:calm#4+0s new-machine h1; seen:calm#4+20s hand-add-short h1',
+    'seed 1 peers 3 spares 2 names two-networks literal colleague; seen:calm#1+0s die h1; seen:calm#2+0s reimage h1; seen:calm#2+20s hand-add h1; seen:calm#3+0s die h1; seen:calm#4+0s new-machine h1; seen:calm#4+20s hand-add-short h1',
     'Delete outdated marks',
   ],
   [

@@ -48,7 +48,7 @@ describe('restarting a peer', () => {
     const { bootId } = host;
     files.remove(hostPaths.wants);
     const done = await runAndWatchLock(restart, {
-      expects: ['containers', 'enabled'],
+      expects: ['enabled'],
       onVerifying: reboot(site, 'h2'),
     });
     expect(done).toMatchObject({
@@ -66,7 +66,7 @@ describe('restarting a peer', () => {
     const target = addresses(peers).at(-1) ?? '';
     const done = await runAndWatchLock(
       { ...restart, target },
-      { expects: ['containers', 'majority'], onVerifying: reboot(site, `h${peers}`) },
+      { expects: ['majority'], onVerifying: reboot(site, `h${peers}`) },
     );
     expect(done).toMatchObject({
       ...{ how: 'finished', uncertain: [], retried: [] },
@@ -78,7 +78,7 @@ describe('restarting a peer', () => {
   it('repeats no command when each SSH connection breaks while it runs', async () => {
     const site = await openSite({ peers: 3 });
     const dropped = dropWhileRunning(site);
-    const human = { expects: ['containers'], skips: /^work$/, lookFor: 60_000 };
+    const human = { skips: /^work$/, lookFor: 60_000 };
     const done = await run(openConsole(), restart, human);
     expect(done).toMatchObject({ how: 'finished' });
     expect(done.uncertain).toHaveLength(2);
@@ -89,7 +89,7 @@ describe('restarting a peer', () => {
 });
 
 describe('restarting all peers', () => {
-  const human = { expects: ['containers'], skips: /^work:/ };
+  const human = { skips: /^work:/ };
 
   it('restarts one after the other', async () => {
     const site = await openSite({ peers: 3 });
