@@ -87,7 +87,8 @@ export function summarizeAffected(affected: Affected, whereAll: string): readonl
   ];
   const gaps = describeGaps(affected.gaps);
   if (lines.length === 0 && rest.length === 0) return gaps;
-  const more = rest.length > 0 ? `${whereAll} has all, with ${rest.join(' and ')}.` : `${whereAll} has all.`;
+  const more =
+    rest.length > 0 ? `${whereAll} lists them all, with ${rest.join(' and ')}.` : `${whereAll} has all.`;
   const isCut =
     rest.length > 0 ||
     otherNames.length > MAX_NAMED ||

@@ -142,7 +142,7 @@ it('is short for 200 containers with 10,000 connections, and the list and JSON h
     's0.weave.local, which only h3 serves, is in use by c0 on h1, c1 on h1, c2 on h1 and 22 more.',
     's1.weave.local, which only h3 serves, is in use by c0 on h1, c1 on h1, c2 on h1 and 22 more.',
     'Only h3 serves 198 more names: s2.weave.local, s3.weave.local, s4.weave.local and 195 more.',
-    `${MOMENT} v has all, with 198 more containers in use.`,
+    `${MOMENT} v lists them all, with 198 more containers in use.`,
   ]);
   expect(linesOf(remove, context, true)).toHaveLength(202);
   expect(planContent(remove, context).affected?.connections).toHaveLength(5000);

@@ -50,7 +50,7 @@ describe('a plan says the outage once, and without a warning', () => {
 });
 
 it('does not call the loss by a reset expected', () => {
-  expect(linesAbout(changeOf('remove-peer', five, 'h2'), /lose/)).toEqual([
+  expect(linesAbout(changeOf('remove-peer', five, 'h2'), /^[•▲].* lose/)).toEqual([
     expect.stringMatching(/^▲ warning: When weave is reset, 2 containers on h2 will lose/),
   ]);
 });

@@ -305,8 +305,8 @@ it('reads little from a host that is worked on', () => {
   const asked = (change: typeof one, step: string) => readArguments(change, id, step).slice(probe);
   expect([asked(one, 'work'), asked(all, `work:${id}`)]).toEqual([['-'], ['-']]);
   expect([asked(one, 'preflight')[0], asked(all, 'preflight')]).toEqual([
-    'attached,names,starts,trial,packages,ssh,applications',
-    ['attached,names,starts,trial,packages,ssh,applications'],
+    'attached,names,starts,trial,packages,ssh,applications,sockets',
+    ['attached,names,starts,trial,packages,ssh,applications,sockets'],
   ]);
   expect(asked(one, 'start')).toEqual(['starts']);
 });
