@@ -105,7 +105,7 @@ function checkContent(run: Run, result: CheckRecord): PlanContent['checks'][numb
     ...(level === 'unchecked' ? { level: 'pass', notChecked: true } : { level }),
     text: portableText(run, because),
     ...(gaps.length > 0 && { gaps: gaps.map((gap) => portableText(run, gap)) }),
-    ...(level === 'warn' && { parts: storedParts(because, { path: runNames(run).path }) }),
+    parts: storedParts(because, { path: runNames(run).path }),
     details: details.map((detail) => portableText(run, detail)),
     varies,
   };

@@ -41,7 +41,7 @@ const check = z.object({
     .describe('Set beside the level pass if the check could not look, and the change can do without it'),
   text,
   gaps: texts.optional().describe('What a check that warns or blocks could not look at'),
-  parts: partsSchema.optional().describe('The text of a warning, with its hosts, paths and commands as data'),
+  parts: partsSchema.optional().describe('The text, with its hosts, paths and commands as data'),
   details: texts,
   varies: z
     .boolean()

@@ -65,6 +65,13 @@ describe('a saved plan', () => {
     ]);
   });
 
+  it('still has the parts of the check about containers, which passes', () => {
+    expect(plan.checks.find(({ id }) => id === 'containers')).toMatchObject({
+      level: 'pass',
+      parts: expect.arrayContaining([{ kind: 'host', address: '10.77.0.12' }]),
+    });
+  });
+
   it('holds although other containers run now', () => {
     expect(planDifferences(plan, planContent(restart, healthy()))).toEqual([]);
   });
