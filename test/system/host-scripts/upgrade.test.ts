@@ -146,7 +146,7 @@ it('knows the images that Red Hat’s Docker lists with docker.io/ in front', ()
     docker: `case $1 in images) echo ${name} ;; image) echo amd64 ${name} ;; esac`,
   });
   expect(readHostFacts(run(readHostCommand(peer, '', { upgrade: true })).stdout)).toMatchObject({
-    facts: { upgrade: { images: new Map([['rajchaudhuri/weave:2.9.0', 'amd64']]) } },
+    facts: { upgrade: { known: true, value: { images: new Map([['rajchaudhuri/weave:2.9.0', 'amd64']]) } } },
   });
 });
 
