@@ -67,8 +67,8 @@ export const readPlan = async (site: Site, request: ChangeRequest): Promise<Plan
   return plan;
 };
 
-/** Accepts the warnings in the box, and returns their sentences. */
-const accept = (site: Site, change: ActiveChange): readonly string[] =>
+/** Accepts the warning in the box, and returns its sentences. */
+export const accept = (site: Site, change: ActiveChange): readonly string[] =>
   (panelOf(site, change).accepts ?? []).map(({ check, because }) => {
     change.send({ kind: 'acknowledged', check });
     return render(because);

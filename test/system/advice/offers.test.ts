@@ -3,7 +3,7 @@ import { upgradeParams } from '../../../source/change/procedures/params/upgrade.
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { modeOf } from '../../simulation/world/files.ts';
-import { openPlan, type Plan, readPlan, runPlan } from './changes.ts';
+import { accept, linesOf, openPlan, type Plan, readPlan, runPlan } from './changes.ts';
 import { openSite } from './site.ts';
 import { mistakes } from './situations.ts';
 import { changeByCommand } from './starts.ts';
@@ -63,7 +63,9 @@ it.each([
     give(site.testbed.machine('h1'), 'the-new-password');
     await site.findings();
     const plan = (await site.complete(openPlan(site, changeByCommand(site, 'sync h1')))) as Plan;
-    expect(plan.lines.filter((line) => line.startsWith('▲'))).toEqual([
+    accept(site, plan.change);
+    const questions = [...plan.lines, ...linesOf(site, plan.change)];
+    expect(questions.filter((line) => line.startsWith('▲'))).toEqual([
       expect.stringContaining(warning),
       `▲ The copy of h1's files has WEAVE_PASSWORD="(hidden)". What may be a secret is never shown, so read it on h1, and check that it suits every host.`,
     ]);
