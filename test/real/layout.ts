@@ -48,6 +48,8 @@ export type Layout = Platform & {
   readonly hasFixedPassword: boolean;
   readonly hasDns: boolean;
   readonly resetsAtStart: boolean;
+  /** Whether a unit is active while weave runs, so that other units can require it. */
+  readonly hasActiveUnit: boolean;
   /** The ids of notes that are true of this site. Any other finding is false. */
   readonly trueFindings: readonly string[];
   /** Whether the site has one peer less when the faults come. */
@@ -74,6 +76,7 @@ export const usualLayout: Layout = {
   hasFixedPassword: false,
   hasDns: true,
   resetsAtStart: false,
+  hasActiveUnit: true,
   trueFindings: [],
   losesPeer: false,
   faults: [],

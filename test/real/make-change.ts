@@ -6,7 +6,13 @@ import { waitForCluster } from '../../scripts/lab/weave.ts';
 import { followAdvice } from './advice.ts';
 import { runChange } from './confirm-steps.ts';
 import type { Site } from './site.ts';
-import { expectCompletePeers, expectContainersTalk, fingerprint, weaveStartedAt } from './statements.ts';
+import {
+  expectApplicationsRun,
+  expectCompletePeers,
+  expectContainersTalk,
+  fingerprint,
+  weaveStartedAt,
+} from './statements.ts';
 
 /** What a change is meant to do to the hosts. */
 type Effects = {
@@ -34,15 +40,16 @@ export const planUntilItPasses = async (site: Site, request: readonly string[]) 
 
 /** The endpoints that weave itself loses in this change. Only these may be missing afterwards, and the plan must name them. */
 const unavoidableLosses = ({ workload, layout }: Site, { removes, restarts = [], reboots }: Effects) => {
-  const reset = layout.resetsAtStart ? [removes, reboots, ...restarts] : [removes];
-  return reset.flatMap((host) => (host ? workload.on(host) : []));
+  const on = (host?: Host) => (host ? workload.on(host) : []);
+  const reset = layout.resetsAtStart ? [reboots, ...restarts].flatMap(on) : [];
+  return [...on(removes), ...reset.filter(({ by }) => by !== 'unit')];
 };
 
 /** Reboots a host, and brings back by hand the containers that weave doesn't, which the plan must have named. */
 const reboot = async (site: Site, host: Host, plan: string): Promise<void> => {
   await site.reboot([host]);
   await waitForCluster(site.runningPeers);
-  for (const endpoint of site.workload.on(host).filter(({ by }) => by !== 'expose')) {
+  for (const endpoint of site.workload.on(host).filter(({ by }) => by !== 'expose' && by !== 'unit')) {
     const { by, name } = endpoint;
     ok(by === 'proxy' || plan.includes(name), `The plan doesn't say that ${name} won't come back.`);
     if (by === 'attach') await host.run(`weave attach ${name}`);
@@ -72,6 +79,7 @@ export const makeChange = async (site: Site, request: readonly string[], effects
 
   site.peers = site.hosts.filter((host) => host === adds || (site.peers.includes(host) && host !== removes));
   if (removes) await site.workload.discard(site.workload.on(removes));
+  await expectApplicationsRun(site);
   await expectCompletePeers(site);
   await waitForCluster(site.runningPeers);
   const empty = site.runningPeers.filter((host) => site.workload.on(host).length === 0);

@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { connectionsOf, environmentFile, waitForCluster } from '../../scripts/lab/weave.ts';
+import { addressOf } from './containers.ts';
 import { describeFinding, type Finding } from './operator.ts';
 import type { Site } from './site.ts';
 
@@ -16,6 +17,16 @@ export const expectContainersTalk = async ({ workload }: Site): Promise<void> =>
   await waitUntil('all containers reach each other', allAnswer, 60).catch((error: Error) => {
     throw new Error([error.message, ...failures].join('\n  '));
   });
+};
+
+/** Each application runs, by the word of systemd and of its container. It has no time to get there, since a change waits for that. */
+export const expectApplicationsRun = async ({ workload }: Site): Promise<void> => {
+  for (const application of workload.applications) {
+    const { host, name } = application;
+    const { stdout } = await host.attempt(`systemctl is-active ${name}`);
+    expect(stdout.trim(), `${name}.service on ${host.name}`).toBe('active');
+    expect(await addressOf(application), `the address of ${name}`).not.toBe('');
+  }
 };
 
 /** `status` and `traffic` report nothing but what is true of the site. */
@@ -82,11 +93,11 @@ export const fingerprint = ({ hosts }: Site, { withLock = true } = {}): Promise<
     ],
   );
 
-/** After a reboot of all hosts, the peers link, new containers reach each other, and a removed host stays out. */
+/** After a reboot of all hosts, the peers link, applications and new containers reach each other, and a removed host stays out. */
 export const expectClusterSurvivesReboot = async (site: Site): Promise<void> => {
   const { workload, peers } = site;
   const running = site.hosts.filter(({ isUp }) => isUp);
-  const endpoints = running.flatMap((host) => workload.on(host));
+  const endpoints = running.flatMap((host) => workload.on(host)).filter(({ by }) => by !== 'unit');
   await workload.discard(endpoints);
   await site.reboot(running);
   await waitForCluster(peers);

@@ -1,7 +1,7 @@
 import type { Host } from '../../scripts/lab/host.ts';
 import { webImage } from '../../scripts/lab/template.ts';
 import { fileOf } from '../../scripts/lab/weave.ts';
-import { inWeaveDns } from './containers.ts';
+import { type Container, inWeaveDns } from './containers.ts';
 
 export const REQUIRES_WEAVE = ['Requires=weave.service', 'After=weave.service'];
 
@@ -28,3 +28,10 @@ export const runsContainer = (
   `ExecStart=/usr/bin/docker -H unix:///var/run/weave/weave.sock run --name ${name} --stop-signal KILL -h ${inWeaveDns(hostName)} ${options} ${webImage} ${command}`,
   `ExecStop=/usr/bin/docker stop ${name}`,
 ];
+
+/** Starts a container by an enabled unit of its name. That has no `Restart=`, so it stays down once weave has stopped. */
+export async function startByUnit(host: Host, name: string): Promise<Container> {
+  await writeUnits(host, { [`${name}.service`]: [...REQUIRES_WEAVE, ...runsContainer(name)] });
+  await host.run(`systemctl enable --now ${name}`);
+  return { host, name };
+}

@@ -10,10 +10,14 @@ import {
   runIn,
   startContainer,
 } from './containers.ts';
+import { startByUnit } from './units.ts';
+
+/** Who has put a container on the network. A unit makes it anew at each start, perhaps with another address. */
+type Starter = Attachment | 'unit';
 
 /** A container, or an address of `weave expose`, which is then also its name. */
 export type Endpoint = Container & {
-  readonly by: Attachment | 'expose';
+  readonly by: Starter | 'expose';
   readonly subnet?: string;
   readonly dnsNames: string[];
   address: string;
@@ -38,8 +42,15 @@ export class Workload {
     return this.#endpoints.filter((endpoint) => endpoint.host === host);
   }
 
-  async start(host: Host, name: string, { by = 'proxy', subnet }: { by?: Attachment; subnet?: string } = {}) {
-    const container = await startContainer(host, name, { by, cidr: subnet && `net:${subnet}` });
+  /** The containers that units keep on the hosts that are up. */
+  get applications(): Endpoint[] {
+    return this.#endpoints.filter(({ host, by }) => host.isUp && by === 'unit');
+  }
+
+  async start(host: Host, name: string, { by = 'proxy', subnet }: { by?: Starter; subnet?: string } = {}) {
+    const container = await (by === 'unit'
+      ? startByUnit(host, name)
+      : startContainer(host, name, { by, cidr: subnet && `net:${subnet}` }));
     const endpoint = {
       ...container,
       by,
@@ -75,11 +86,14 @@ export class Workload {
   async discard(lost: readonly Endpoint[]): Promise<void> {
     this.#endpoints = this.#endpoints.filter((endpoint) => !lost.includes(endpoint));
     const containers = lost.filter(({ host, by }) => host.isUp && by !== 'expose');
-    await onAll(containers, ({ host, name }) => host.run(`docker rm -f ${name}`));
+    await onAll(containers, ({ host, name, by }) =>
+      host.run(`${by === 'unit' ? `systemctl disable --now ${name}; ` : ''}docker rm -f ${name}`),
+    );
   }
 
   /** Returns a line for each request that the right endpoint doesn't answer. Hosts that are off are left out. */
   async failures(): Promise<string[]> {
+    for (const application of this.applications) application.address = await addressOf(application);
     const alive = this.#endpoints.filter(({ host }) => host.isUp);
     const clients = alive.filter(({ by }) => by !== 'expose');
     const failed = await onAll(clients, async (client) => {

@@ -1,5 +1,6 @@
 import type { Trait } from '../trait.ts';
 import { account } from './account.ts';
+import { applications } from './applications.ts';
 import { change } from './change.ts';
 import { config } from './config.ts';
 import { containers } from './containers.ts';
@@ -36,6 +37,7 @@ export const traits: Readonly<Record<string, Trait>> = {
   firewall,
   'new-host': newHost,
   containers,
+  applications,
   subnets,
   extras,
   change,

@@ -97,7 +97,7 @@ export const startup: Trait = {
       command: ({ all }) =>
         `${labVariables.join(' ')} weave launch --password only-for-the-lab ${all.join(' ')}`,
     },
-    { hasFixedPassword: true, trueFindings: ['not-uniform', 'restart-policy'] },
+    { hasFixedPassword: true, hasActiveUnit: false, trueFindings: ['not-uniform', 'restart-policy'] },
   ),
   'launch-and-end': way(
     {
@@ -112,7 +112,7 @@ export const startup: Trait = {
           'default.target',
         ),
     },
-    { hasFixedPassword: true, trueFindings: ['not-uniform', 'restart-policy'] },
+    { hasFixedPassword: true, hasActiveUnit: false, trueFindings: ['not-uniform', 'restart-policy'] },
   ),
   'older-guide': way(
     { unit: unit({ ExecStartPre: `${weave} launch $PEERS`, ...followLog }) },
