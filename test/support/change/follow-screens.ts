@@ -39,6 +39,8 @@ function offeredKey(text: string, areDead: boolean): string | null {
   if (/ y (?:go on|give it up)\b/.test(said) && /\?/.test(said) && /Go on without|Give up/.test(said))
     return 'y';
   if (/read to the end to decide/.test(said)) return ' ';
+  // Applications come back by themselves, so going on without them would be an override.
+  if (title.startsWith('waiting') && /Waiting for \d+ application/.test(said)) return null;
   if (/ s go on without /.test(said)) return 's';
   if (areDead && / o go on without the missing peers/.test(said)) return 'o';
   if (/ u resume\b/.test(said) && /^(?:unfinished change|$)/.test(title)) return 'u';
