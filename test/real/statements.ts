@@ -95,9 +95,11 @@ export const fingerprint = ({ hosts }: Site, { withLock = true } = {}): Promise<
 
 /** After a reboot of all hosts, the peers link, applications and new containers reach each other, and a removed host stays out. */
 export const expectClusterSurvivesReboot = async (site: Site): Promise<void> => {
-  const { workload, peers } = site;
+  const { workload, peers, layout } = site;
   const running = site.hosts.filter(({ isUp }) => isUp);
-  const endpoints = running.flatMap((host) => workload.on(host)).filter(({ by }) => by !== 'unit');
+  // If Docker starts weave at boot, weave's unit fails, and systemd starts no unit that requires it.
+  const staying = layout.trueFindings.includes('restart-policy') ? [] : workload.applications;
+  const endpoints = running.flatMap((host) => workload.on(host)).filter((one) => !staying.includes(one));
   await workload.discard(endpoints);
   await site.reboot(running);
   await waitForCluster(peers);
