@@ -113,6 +113,12 @@ describe.each([
     expect(existsSync(`${folder}/stopped`)).toBe(false);
   });
 
+  it('goes on if a logout signals its running command', () => {
+    const { job, run } = openHost();
+    const stop = { script: 'kill -s HUP $$; kill -s TERM $$; echo alive' };
+    expect(run(job({ stop }))[0]).toMatchObject({ code: 0, stdout: 'alive\n' });
+  });
+
   it('outlives its connection and its lease, and keeps other consoles out until it ends', async () => {
     const { job, start, folder, peer, write } = openHost();
     write('lock.json', 'ours\n', 0o600);

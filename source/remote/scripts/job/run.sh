@@ -17,7 +17,11 @@ record=$state/job output=$state/job.output
 
 # within SECONDS COMMAND...: runs it without the fence's flock. SIGTERM would not do, since the launcher ignores it.
 within() {
-  if command -v timeout >/dev/null; then timeout -s KILL "$@" 8>&-; else shift; "$@" 8>&-; fi
+  limit=$1
+  shift
+  command -v timeout >/dev/null || { "$@" 8>&-; return; }
+  # The timeout of coreutils before 9.10 lets its command have the signals of a logout again.
+  timeout -s KILL "$limit" sh -c 'trap "" HUP INT TERM PIPE; exec "$@"' within "$@" 8>&-
 }
 
 # A console that vanishes while it sends must not cost the names that were still to come.
