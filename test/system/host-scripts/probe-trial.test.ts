@@ -119,11 +119,12 @@ it.each([
 });
 
 it.each([
-  ['root has its reserve', '1000000 950000 0', ['user-space', 'user-space']],
-  ['root has filled ext4, too', '1000000 983616 0', ['space', 'space']],
-])('a poll tells of a full disk whether %s', (_, blocks, expected) => {
+  ['root has its reserve', 'ef53', '1000000 950000 0', ['user-space', 'user-space']],
+  ['root has filled ext4, too', 'ef53', '1000000 983616 0', ['space', 'space']],
+  ['it is a btrfs, whose unused blocks are no reserve', '9123683e', '1000000 950000 0', ['space', 'space']],
+])('a poll tells of a full disk whether %s', (_, type, blocks, expected) => {
   const df = `[ $1 = -Pi ] && echo a 9000 1 9000 || echo a ${blocks}`;
-  const { shortages } = probe({ stat: 'echo 0 4096 9000 9000', df }, {});
+  const { shortages } = probe({ stat: `[ "$3" = %t ] && echo ${type} || echo 0 4096 9000 9000`, df }, {});
   expect(knownValue(shortages)?.map(({ of }) => of)).toEqual(expected);
 });
 

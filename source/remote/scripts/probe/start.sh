@@ -75,6 +75,8 @@ list_docker_folders() {
   if [ $? != 1 ]; then echo "$folder"; fi
 }
 
+is_on_ext() { [ "$($sudo $timeout stat -f -c %t "$1")" = ef53 ]; }
+
 # emit_disk FOLDER LEAST-KIB: sets $free_kib, and prints whether a new container would lack space or inodes there.
 emit_disk() {
   free_kib=unknown folder=$1 least=$2
@@ -83,8 +85,8 @@ emit_disk() {
   set -- ${table##*"$nl"}
   free_kib=$4
   if [ "$4" -lt "$least" ]; then
-    # Docker runs as root, for which a file system may keep a reserve.
-    if [ "$2" -gt "$3" ] && [ $(($2 - $3 - unusable_kib)) -ge "$least" ]; then emit short-of "user-space $folder"
+    # Docker runs as root, for which only ext2 to ext4 keep a reserve. On a full btrfs, nobody can use the unused blocks.
+    if [ "$2" -gt "$3" ] && [ $(($2 - $3 - unusable_kib)) -ge "$least" ] && is_on_ext "$folder"; then emit short-of "user-space $folder"
     else emit short-of "space $folder"; fi
   fi
   table=$($sudo $timeout df -Pi "$folder")
