@@ -37,5 +37,5 @@ export const wantsPassword = (stderr: string): boolean =>
  */
 export const explainShellError = (stderr: string, user = ''): string | null =>
   wantsPassword(stderr)
-    ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers'
+    ? 'sudo there wants a password: type it when the console asks, or the account needs NOPASSWD in sudoers for all commands'
     : explainAccountError(stderr, user);

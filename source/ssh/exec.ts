@@ -131,18 +131,15 @@ export const createExec = (
   parts: ExecParts,
 ): Exec & { readonly retry: (options?: RetryOptions) => void } => {
   const { where } = connection;
-  const { limits, passwords, questions } = parts;
+  const { clock, limits, passwords, questions } = parts;
   const runner = new LineRunner(connection, peer, parts);
   const send = createSender(runner, where, limits);
-  const sudo = createSudo({
-    where,
-    passwords,
-    questions,
-    run: (line, input) => runProbe(runner, line, input),
-  });
-  const rights = createSudoRights((line) => runProbe(runner, line));
+  const run = (line: string, input?: string) => runProbe(runner, line, input);
+  const configuredMode = sudoModeFor(peer);
+  const rights = createSudoRights({ run, clock, expectsPassword: configuredMode === 'password' });
+  const sudo = createSudo({ where, passwords, questions, run, rights: rights.get });
   // false: no sudo. true: `sudo -n`. 'password': sudo gets a password.
-  let sudoMode = sudoModeFor(peer);
+  let sudoMode = configuredMode;
 
   /**
    * Whether to ask for the password after `sudo -n` has failed for lack of one. Only a command that reads is sent
@@ -176,7 +173,10 @@ export const createExec = (
     known?: SudoRights,
   ): Promise<Outcome> => {
     if (known?.kind !== 'refused' || !command.usesSudo) return (await send(command, options, false)).outcome;
-    const allowed = command.usesSudo === 'explains' ? await rights.list() : '';
+    // The list tells whether a password would help. It may cost a failed login, so a person is rather asked for one.
+    const needsList =
+      command.usesSudo === 'explains' && wantsPassword(known.outcome.stderr) && !questions?.isSudoAllowed();
+    const allowed = needsList ? await rights.list() : '';
     const variables = {
       sudo_said: clean(known.outcome.stderr.trim(), 300) || 'sudo failed',
       sudo_allows: cleanLines(allowed.trim(), 40, 400).join('\n'),
@@ -200,7 +200,7 @@ export const createExec = (
 
   const exec: Exec = async (command, options) => {
     const withoutRoot = async () => {
-      const triesSudo = command.usesSudo && sudoModeFor(peer) === true;
+      const triesSudo = command.usesSudo && configuredMode === true;
       return sendAsAccount(command, options, triesSudo ? await rights.get() : undefined);
     };
     if (sudoMode === false || !command.privileged) return withoutRoot();
@@ -208,20 +208,22 @@ export const createExec = (
       const outcome = await sendWithoutPassword(command, options);
       if (!shouldAskForPassword(command, outcome)) return outcome;
       sudoMode = 'password';
-      sudo.needsPassword();
     }
     const access = await sudo.access();
-    // `free`: sudo needs no password.
-    if (access === 'free') return sendWithoutPassword(command, options);
+    if (access === 'free') {
+      sudoMode = configuredMode;
+      return sendWithoutPassword(command, options);
+    }
     if (access instanceof Secret) return sendWithPassword(command, options, access);
     // Otherwise `access` is the problem that keeps us from using sudo.
     return command.privileged === 'if-possible' ? withoutRoot() : { kind: 'unsent', why: access };
   };
 
   const retry = ({ isManual }: RetryOptions = {}) => {
-    // The question for the password is the retry then. `sudo -n` would only be refused once more.
-    if (isManual && sudoMode !== 'password') rights.retry();
-    if (isManual) sudo.retry();
+    if (isManual) {
+      rights.retry();
+      sudo.retry();
+    }
     runner.dropExpiredConnection();
   };
   return Object.assign(exec, { retry });

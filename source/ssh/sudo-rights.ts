@@ -1,61 +1,96 @@
+import type { Clock, Millis } from '../base/time.ts';
 import { type Outcome, succeeded } from '../remote/command.ts';
 import { explainShellError } from '../remote/shell-errors.ts';
 
 // The host logs each refusal of sudo as an alert, and pam_faillock may count it and lock the account. So sudo is asked
-// once, and its refusal stands until a person asks again.
+// once, and its refusal stands until a person asks again. Only where sudo has worked before does it expire: during an
+// outage of LDAP, sudo demands a password in the same words as if the right were gone.
 
 type Exited = Extract<Outcome, { kind: 'exited' }>;
 
-/**
- * What `sudo -n` does for an account. `limited`: it runs some programs, but no shell. `unknown`: the question got no
- * answer.
- */
+/** `limited`: sudo runs some programs, but no shell. */
+type Refusal = { readonly kind: 'refused' | 'limited'; readonly outcome: Exited };
+
+/** What `sudo -n` does for an account. `unknown`: the question got no answer. */
 export type SudoRights =
   | { readonly kind: 'free' }
-  | { readonly kind: 'refused' | 'limited'; readonly outcome: Exited }
+  | Refusal
   | { readonly kind: 'unknown'; readonly outcome: Outcome };
 
-/** Creates the memory of what `sudo -n` does on one host. `run` runs a command line there. */
-export function createSudoRights(run: (line: string) => Promise<Outcome>) {
+/** Longer than the 15 minutes for which pam_faillock counts a failure by default. It doubles with each refusal. */
+const FIRST_PAUSE: Millis = 16 * 60_000;
+
+/** The release of sudo, on Ubuntu 22.04, for which every `sudo -n` that needs a password is a failed login. */
+const AUTHENTICATES_ALWAYS = /^Sudo version 1\.9\.9\b/m;
+
+type Parts = {
+  /** Runs a command line on the host. */
+  readonly run: (line: string) => Promise<Outcome>;
+  readonly clock: Clock;
+  /** Whether the config says that sudo has a password. A cached login then doesn't count, since it may end at any time. */
+  readonly expectsPassword: boolean;
+};
+
+/** Creates the memory of what `sudo -n` does on one host. */
+export function createSudoRights({ run, clock, expectsPassword }: Parts) {
   let rights: Promise<SudoRights> | null = null;
   let list: Promise<string> | null = null;
-  let isRefused = false;
+  /** When the refusal in `rights` expires; null if there is none. */
+  let refusedUntil: Millis | null = null;
   let hasRunShell = false;
+  let pause = FIRST_PAUSE;
 
-  /** Any other failure, as of a directory server, may be over at the next try. */
-  const isRefusal = ({ stderr }: Exited) => explainShellError(stderr) !== null;
+  const forget = () => {
+    [rights, list, refusedUntil] = [null, null, null];
+  };
+
+  const remember = (failure: Refusal): Refusal => {
+    // Any other failure may be over at the next try.
+    if (!expectsPassword && explainShellError(failure.outcome.stderr) === null) forget();
+    else if (refusedUntil === null) {
+      rights = Promise.resolve(failure);
+      refusedUntil = hasRunShell ? clock.now() + pause : Number.POSITIVE_INFINITY;
+      if (hasRunShell) pause *= 2;
+    }
+    return failure;
+  };
 
   const ask = async (): Promise<SudoRights> => {
-    const outcome = await run('env LC_ALL=C sudo -n true');
-    if (outcome.kind === 'exited' && outcome.code === 0) return { kind: 'free' };
-    isRefused = outcome.kind === 'exited' && isRefusal(outcome);
-    if (!isRefused) rights = null;
-    return outcome.kind === 'exited' ? { kind: 'refused', outcome } : { kind: 'unknown', outcome };
+    const outcome = await run(`env LC_ALL=C sudo ${expectsPassword ? '-k ' : ''}-n true`);
+    if (outcome.kind === 'exited')
+      return outcome.code === 0 ? { kind: 'free' } : remember({ kind: 'refused', outcome });
+    forget();
+    return { kind: 'unknown', outcome };
+  };
+
+  const askForList = async (): Promise<string> => {
+    const version = await run('env LC_ALL=C sudo -V');
+    if (!succeeded(version) || AUTHENTICATES_ALWAYS.test(version.stdout)) return '';
+    const outcome = await run('env LC_ALL=C sudo -n -l');
+    return succeeded(outcome) ? outcome.stdout : '';
   };
 
   return {
     get: (): Promise<SudoRights> => {
+      if (refusedUntil !== null && clock.now() >= refusedUntil) forget();
       rights ??= ask();
       return rights;
     },
     /** Returns sudo's list of the allowed commands, which is free once any needs no password; otherwise nothing. */
     list: (): Promise<string> => {
-      list ??= run('env LC_ALL=C sudo -n -l').then((outcome) => (succeeded(outcome) ? outcome.stdout : ''));
+      list ??= askForList();
       return list;
     },
+    /** Notes that sudo has started a shell without a password. */
     noteStart: (): void => {
       hasRunShell = true;
+      pause = FIRST_PAUSE;
     },
     /** Notes that sudo has not started a shell. If it did so before, the right was withdrawn. */
-    noteFailure: (outcome: Exited) => {
-      const now = { kind: hasRunShell ? 'refused' : 'limited', outcome } as const;
-      isRefused = isRefusal(outcome);
-      rights = isRefused ? Promise.resolve(now) : null;
-      return now;
-    },
+    noteFailure: (outcome: Exited) => remember({ kind: hasRunShell ? 'refused' : 'limited', outcome }),
     /** Forgets a refusal. */
     retry: (): void => {
-      if (isRefused) [rights, list, isRefused, hasRunShell] = [null, null, false, false];
+      if (refusedUntil !== null) forget();
     },
   };
 }

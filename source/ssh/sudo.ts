@@ -6,6 +6,7 @@ import { explainAccountError } from '../remote/shell-errors.ts';
 import { maxPasswordPrompts, notAccepted, type Passwords } from './login/passwords.ts';
 import type { Ask, Questions } from './login/questions.ts';
 import { createProblem } from './ssh-problems.ts';
+import type { SudoRights } from './sudo-rights.ts';
 
 // Finds out whether sudo on a host wants a password, and gets one from the user if so. In the messages, `r` is the
 // console's key for a retry.
@@ -17,8 +18,6 @@ type SudoAccess = Secret | 'free' | ConnectionProblem;
 interface Sudo {
   /** Returns how to become root. Never waits for the user: while the question is open, it returns that as a problem. */
   access(): Promise<SudoAccess>;
-  /** Notes that sudo has asked for a password, so that it isn't tried without one again. */
-  needsPassword(): void;
   /** Forgets a password that sudo no longer accepts. */
   refused(secret: Secret): void;
   /** Forgets a failure, such as a cancelled question, so that `access` tries again. */
@@ -30,6 +29,8 @@ type Parts = {
   readonly where: string;
   /** Runs a command line with this standard input. */
   readonly run: (line: string, input: string) => Promise<Outcome>;
+  /** Returns what sudo does without a password. */
+  readonly rights: () => Promise<SudoRights>;
   readonly passwords: Passwords;
   readonly questions?: Questions;
 };
@@ -43,12 +44,15 @@ const accountProblem = (where: string, stderr: string): ConnectionProblem => ({
 });
 
 /** Asks for a password until sudo accepts one, at most `maxPasswordPrompts` times. */
-const askForPassword = async ({ where, run, passwords }: Parts, ask: Ask): Promise<SudoAccess> => {
+const askForPassword = async (
+  { where, run, passwords }: Parts,
+  ask: Ask,
+): Promise<Secret | ConnectionProblem> => {
   for (let round = 1; round <= maxPasswordPrompts; round++) {
     const about = round === 1 ? '' : notAccepted;
     const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
     if (secret === null)
-      return sudoProblem(where, 'wants a password, and the question was cancelled. r asks again.');
+      return sudoProblem(where, 'wants a password, and the question was cancelled. r tries again.');
     // -k makes sudo ignore its cached credentials, so that it really checks this password.
     const outcome = await run("env LC_ALL=C sudo -k -S -p '' true", `${secret.reveal()}\n`);
     if (succeeded(outcome)) {
@@ -63,60 +67,51 @@ const askForPassword = async ({ where, run, passwords }: Parts, ask: Ask): Promi
 };
 
 /**
- * Creates the object that finds out and remembers how commands become root on one host. It tries sudo at the
- * first use. If sudo needs a password, it asks the user, provided that `questions` is given.
+ * Creates the object that finds out and remembers how commands become root on one host. If sudo needs a password, it
+ * asks the user, provided that `questions` is given.
  */
-export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
+export const createSudo = (parts: Parts): Sudo => {
+  const { where, rights, passwords, questions } = parts;
   const awaitingPassword: ConnectionProblem = {
     ...sudoProblem(where, 'wants a password and waits for your answer.'),
     waitsForSudo: true,
   };
-  /** Null while sudo has yet to be tried, or must be tried again. */
-  let cachedAccess: SudoAccess | null = null;
-  let isPasswordNeeded = false;
-  let detection: Promise<SudoAccess> | null = null;
+  /** What has come of sudo's refusal; null if nobody was asked yet, or must be asked again. */
+  let answer: Secret | ConnectionProblem | null = null;
 
-  const askPerson = (): SudoAccess => {
+  const askPerson = (): ConnectionProblem => {
     if (questions === undefined)
       return sudoProblem(where, 'wants a password, which only the console asks for.');
     void questions
-      .turn((ask) => askForPassword({ where, run, passwords }, ask))
-      .then((access) => {
-        cachedAccess = access;
+      .turn((ask) => askForPassword(parts, ask))
+      .then((given) => {
+        answer = given;
       });
     return awaitingPassword;
   };
 
-  const detectAccess = async (): Promise<SudoAccess> => {
-    const outcome = isPasswordNeeded ? null : await run('env LC_ALL=C sudo -k -n true', '');
-    if (outcome === null) cachedAccess = askPerson();
-    else if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
-    else if (succeeded(outcome)) cachedAccess = 'free';
-    else if (explainAccountError(outcome.stderr)) cachedAccess = accountProblem(where, outcome.stderr);
-    else cachedAccess = askPerson();
-    return cachedAccess;
+  const retry = () => {
+    if (answer !== awaitingPassword && !(answer instanceof Secret)) answer = null;
   };
 
   return {
     access: async () => {
-      if (cachedAccess !== null) return cachedAccess;
-      detection ??= detectAccess().finally(() => {
-        detection = null;
-      });
-      return detection;
-    },
-    needsPassword: () => {
-      isPasswordNeeded = true;
+      if (answer instanceof Secret) return answer;
+      const known = await rights();
+      if (known.kind === 'free') {
+        retry();
+        return 'free';
+      }
+      if ('why' in known.outcome) return known.outcome.why;
+      const { stderr } = known.outcome;
+      answer ??= explainAccountError(stderr) ? accountProblem(where, stderr) : askPerson();
+      return answer;
     },
     refused: (secret) => {
-      if (cachedAccess !== secret) return;
+      if (answer !== secret) return;
       passwords.refused(where, secret);
-      cachedAccess = null;
+      answer = null;
     },
-    retry: () => {
-      const isFailure =
-        cachedAccess !== awaitingPassword && cachedAccess !== 'free' && !(cachedAccess instanceof Secret);
-      if (isFailure) cachedAccess = null;
-    },
+    retry,
   };
 };

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
+import { systemClock } from '../../../source/disk/clock.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { fleetOf, peerBehind, readCommand } from '../../support/session/fleet.ts';
@@ -26,6 +27,7 @@ afterAll(async () => {
 beforeEach(() => {
   writeFileSync(join(folder, 'password'), 'pass word');
   writeFileSync(join(folder, 'seen'), '');
+  writeFileSync(join(folder, 'version'), '1.9.15p5');
   rmSync(join(folder, 'free'), { force: true });
 });
 
@@ -36,13 +38,18 @@ const connect = (
   port = server.port,
   sudo: 'prompt' | 'passwordless' = 'prompt',
 ) => {
+  let skipped = 0;
+  const clock = { ...systemClock, now: () => systemClock.now() + skipped };
+  const passMinutes = (minutes: number) => {
+    skipped += minutes * 60_000;
+  };
   const { questions, asked } = person(answers);
   const peer = peerBehind(server, { sudo, port });
-  fleet = fleetOf([peer], { questions });
+  fleet = fleetOf([peer], { questions, clock });
   const copy = { ...readCommand('copies', 'cat'), privileged: true };
   const read = (input: string, more: Partial<Command<'reads'>> = {}) =>
     fleet.peer(peer.address).shell.read({ ...copy, ...more, input: new Secret(input) });
-  return { asked, read, questions, peer };
+  return { asked, read, questions, peer, passMinutes };
 };
 const soon = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 20_000, interval: 20 });
 
@@ -77,7 +84,7 @@ it('asks nobody if sudo wants no password', async () => {
 it('runs nothing if the question is cancelled, and asks again on request', async () => {
   const { asked, read } = connect([null, 'pass word']);
   await soon(async () => {
-    const why = { text: expect.stringContaining('the question was cancelled. r asks again') };
+    const why = { text: expect.stringContaining('the question was cancelled. r tries again') };
     expect(await read('one')).toMatchObject({ kind: 'unsent', why });
   });
   expect(asked).toHaveLength(1);
@@ -130,6 +137,66 @@ it('loses root with the next command once the right is withdrawn, and does not a
   writeFileSync(join(folder, 'seen'), '');
   expect([await read('two'), await read('three')]).toMatchObject([{ code: 1 }, { code: 1 }]);
   expect(sudoLog()).toHaveLength(1);
+});
+
+it.each(['passwordless', 'prompt'] as const)(
+  'tries without a password on request, after the question was cancelled (%s)',
+  async (mode) => {
+    const { asked, read, questions } = connect([null], server.port, mode);
+    questions.allowSudo();
+    await read('one');
+    await questions.answered();
+    expect(await read('two')).toMatchObject({ kind: 'unsent' });
+
+    writeFileSync(join(folder, 'free'), '');
+    fleet.retryNow(undefined, { isManual: true });
+    expect([await read('three'), asked.length]).toMatchObject([{ code: 0, stdout: 'three' }, 1]);
+  },
+);
+
+it.each([
+  ['while it only watches', false],
+  ['after a question that was cancelled', true],
+])('tries again after ever longer pauses where sudo has worked, %s', async (_, mayAsk) => {
+  writeFileSync(join(folder, 'free'), '');
+  const { asked, read, questions, passMinutes } = connect([null], server.port, 'passwordless');
+  if (mayAsk) questions.allowSudo();
+  await read('one');
+  rmSync(join(folder, 'free'));
+  writeFileSync(join(folder, 'seen'), '');
+  const triesAfter = async (minutes: number) => {
+    passMinutes(minutes);
+    await read('two');
+    await questions.answered();
+    return sudoLog().length;
+  };
+  expect([await triesAfter(0), await triesAfter(15), await triesAfter(2), await triesAfter(31)]).toEqual([
+    1, 1, 2, 2,
+  ]);
+
+  writeFileSync(join(folder, 'free'), '');
+  passMinutes(2);
+  expect([await read('three'), asked.length]).toMatchObject([{ code: 0, stdout: 'three' }, mayAsk ? 1 : 0]);
+});
+
+it('never tries again by itself where sudo has never worked', async () => {
+  const { read, passMinutes } = connect([], server.port, 'passwordless');
+  await read('one');
+  passMinutes(24 * 60);
+  await read('two');
+  expect(sudoLog()).toEqual(['-n true']);
+});
+
+it.each([
+  ['is listed if nobody can be asked', false, '1.9.15p5', ['-n true', '-n -l']],
+  ['is not listed if a person can be asked', true, '1.9.15p5', ['-n true']],
+  ['is not listed where that is a second failed login', false, '1.9.9', ['-n true']],
+])('what sudo allows %s', async (_, mayAsk, version, log) => {
+  writeFileSync(join(folder, 'version'), version);
+  const { read, questions } = connect([], server.port, 'passwordless');
+  if (mayAsk) questions.allowSudo();
+  await read('', { privileged: 'if-possible', usesSudo: 'explains' });
+  expect(sudoLog()).toEqual(log);
 });
 
 it('logs one short entry with the change and the step, and passes any argument on unchanged', async () => {

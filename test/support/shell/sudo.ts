@@ -8,6 +8,7 @@ import { join } from 'node:path';
 const standIn = (folder: string) => `#!/bin/sh
 printf '%s\\n' "$*" >>'${folder}/seen'
 env >>'${folder}/seen'
+[ "$1" != -V ] || { echo "Sudo version $(cat '${folder}/version')"; exit; }
 stdin= quiet=
 while :; do
   case $1 in -k) ;; -S) stdin=yes ;; -n) quiet=yes ;; -p) shift; prompt=$1 ;; *) break ;; esac
