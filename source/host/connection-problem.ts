@@ -16,6 +16,15 @@ export const problemKinds = [
 /** The id of one way in which a connection can fail, such as `auth` or `timeout`. */
 export type ConnectionProblemKind = (typeof problemKinds)[number];
 
+/** Why the key that a host showed was refused. */
+export type HostKeyFault = {
+  readonly is: 'changed' | 'unknown' | 'revoked';
+  /** The key's fingerprint. */
+  readonly shown: string;
+  /** What to run on this machine once the key has proved to be right. */
+  readonly commands: readonly string[];
+};
+
 /** Why a host or its weave gave no answer. */
 export type ConnectionProblem = {
   readonly kind: ConnectionProblemKind;
@@ -39,6 +48,8 @@ export type ConnectionProblem = {
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
   /** Set while the question for sudo's password is open. */
   readonly waitsForSudo?: true;
+  /** For a finding about the host's own key. It is never stored. */
+  readonly hostKey?: HostKeyFault;
   /** What sudo said when it refused for a reason that no password would solve. */
   readonly sudoSaid?: string;
   /** Advice for the user, where the usual advice for this kind would mislead. */
@@ -46,6 +57,11 @@ export type ConnectionProblem = {
   /** The time until the next attempt to connect, in ms. */
   readonly nextTryIn?: number;
 };
+
+export const WHY_KEY_CHANGES =
+  'Nothing was sent. Somebody may be intercepting the connection, or the host was reinstalled.';
+/** `ssh-keygen -l` takes only one file. */
+export const PRINT_HOST_KEYS = 'cat /etc/ssh/ssh_host_*_key.pub | ssh-keygen -lf -';
 
 /**
  * Returns why a host may be alive although SSH fails, as text that follows its name: `could not be asked`.

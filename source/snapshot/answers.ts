@@ -24,7 +24,7 @@ const linesBetween = (stdout: string, first: string, last: string): readonly str
   return begin < 0 || end < begin ? [] : stdout.slice(begin, end).split('\n').slice(1);
 };
 
-const storedProblem = ({ message: _, ...problem }: ConnectionProblem) => ({ problem });
+const storedProblem = ({ message: _, hostKey: __, ...problem }: ConnectionProblem) => ({ problem });
 
 /** Converts the result of a poll to the form that a snapshot stores. `json` is the raw report. */
 export const storedReport = (poll: PollResult, json: string): SnapshotHost['report'] => {

@@ -1,6 +1,11 @@
 import { clean } from '../base/text/clean.ts';
 import { msg } from '../base/text/message.ts';
-import type { ConnectionProblem, ConnectionProblemKind } from '../host/connection-problem.ts';
+import {
+  type ConnectionProblem,
+  type ConnectionProblemKind,
+  PRINT_HOST_KEYS,
+  WHY_KEY_CHANGES,
+} from '../host/connection-problem.ts';
 import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
 import { sshCommandLine } from './ssh-command.ts';
@@ -41,7 +46,7 @@ export const markAnswered = (why: ConnectionProblem): ConnectionProblem => ({ ..
 
 /** Turns a problem with a jump host into a problem of the host behind it, which was never contacted. */
 export const jumpProblem = (
-  { answered: _, nextTryIn, sharedText, ...why }: ConnectionProblem,
+  { answered: _, nextTryIn, sharedText, hostKey, ...why }: ConnectionProblem,
   where: string,
 ): ConnectionProblem => ({
   ...why,
@@ -164,14 +169,21 @@ export const passwordExpiredProblem = (peer: HostConfig): ConnectionProblem => (
   help: 'Change the password, then press r.',
 });
 
-/** Returns the advice for a host key that has changed. `name` is the host's entry in these known_hosts files. */
-export const changedKeyAdvice = (name: string, files: readonly string[]): string => {
+/**
+ * Returns the problem of a host key that has changed. `name` is the host's entry in these known_hosts files, and
+ * `listed` says which keys they have.
+ */
+export const changedKeyProblem = (
+  name: string,
+  shown: string,
+  files: readonly string[],
+  listed = '',
+): ConnectionProblem => {
   const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
-  return (
-    'Nothing was sent. Somebody may be intercepting the connection, or the host was reinstalled. ' +
-    'Compare the fingerprint with what ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub prints on the host. ' +
-    `If it is the same: ${commands.join(' && ')}`
-  );
+  const text =
+    `The host key of ${name} has changed: it showed ${shown}${listed && `, but ${listed}`}. ${WHY_KEY_CHANGES} ` +
+    `Compare the fingerprint with what ${PRINT_HOST_KEYS} prints on the host. If it is the same: ${commands.join(' && ')}`;
+  return { ...createProblem('host-key', text), hostKey: { is: 'changed', shown, commands } };
 };
 
 /**
@@ -238,11 +250,10 @@ const changedKeyWarning =
   /(SHA256:[\w+/]+)[\s\S]*^Offending \S+ key in (.+):\d+[\s\S]*ost key for (\S+) has changed.*\s+Host key verification failed.\s*$(?!\s)/m;
 
 /** Returns the problem of a changed host key, if `ssh` has warned of one. */
-const changedKeyProblem = (stderr: string): ConnectionProblem | null => {
+const readChangedKeyWarning = (stderr: string): ConnectionProblem | null => {
   const [, fingerprint, file, name] = changedKeyWarning.exec(stderr) ?? [];
-  if (file === undefined || name === undefined) return null;
-  const text = `The host key of ${name} has changed: it showed ${fingerprint}. ${changedKeyAdvice(name, [file])}`;
-  return createProblem('host-key', clean(text, 1000));
+  if (fingerprint === undefined || file === undefined || name === undefined) return null;
+  return changedKeyProblem(clean(name, 253), clean(fingerprint, 100), [clean(file, 400)]);
 };
 
 /** Matches lines of `ssh` that explain no failure: `@` frames, `**` post-quantum notices, warnings and empty lines. */
@@ -251,7 +262,7 @@ const noiseLine = /^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/;
 /** Turns the standard error of a failed `ssh` into a problem. An unknown message never makes a host count as dead. */
 export const problemFromSshStderr = (peer: HostConfig, stderr: string): ConnectionProblem => {
   const where = formatDestination(peer);
-  const changedKey = changedKeyProblem(stderr);
+  const changedKey = readChangedKeyWarning(stderr);
   if (changedKey !== null) return changedKey;
 
   const lines = stderr.split(/\r?\n/).filter((line) => !noiseLine.test(line));

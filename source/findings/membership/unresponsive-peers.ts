@@ -25,6 +25,7 @@ import {
   suggestChange,
   suggestRestart,
 } from '../finding.ts';
+import { hostKeyFault, reportHostKeys } from './host-keys.ts';
 import { isResetPeer } from './unfinished-changes.ts';
 
 // Findings about peers whose weave gives no status report. Over SSH the console polls weave for that report, and takes
@@ -38,7 +39,7 @@ const MAX_ERROR_LENGTH = 1000;
 const WEAVE_STOPPED = 'tcp-refused';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
-  'host-key': 'Compare its host key with the host itself before you accept it.',
+  'host-key': 'Log in with ssh, which says what is wrong with the host key.',
   auth: 'Check "user" and "identity" in the config, and authorized_keys on the host.',
   dns: 'Check "host" in the config, and that the name resolves on this machine.',
   refused: 'Check "host" and "port" in the config, and that sshd runs there.',
@@ -243,9 +244,11 @@ export const reportSilentPeers = (context: FindingContext) => {
     });
   };
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
-  const silent = membersWhere(context, (peer) => isSilent(peer) && !isDown(peer));
+  const maybeUp = context.peers.filter((peer) => isSilent(peer) && !isDown(peer));
+  const silent = maybeUp.filter(({ host }) => !hostKeyFault(host)).map(({ id }) => id);
   return [
     ...reportUnseen(down, msg`${hostsWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
+    ...reportHostKeys(maybeUp),
     ...reportUnseen(silent, msg`No answer from ${listHosts(silent)}`),
     ...reportUnseen(waiting, msg`Still logging in to ${listHosts(waiting)}`, {
       subject: ['login', ...waiting],
@@ -263,13 +266,15 @@ export const reportSilentLinkedSpares = (context: FindingContext) => {
   const isSilent = ({ host: { poll } }: Spare) => poll?.kind === 'silent' && poll.why.layer === 'ssh';
   if (!context.spares.some(isSilent)) return [];
   const linked = linkedHosts(hosts, context.identities.hostOf, new Set(context.directory.ids));
-  const silent = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
-  return findingAbout(silent, {
+  const unread = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
+  const silent = unread.filter(({ host }) => !hostKeyFault(host));
+  const noAnswer = findingAbout(silent, {
     id: 'unseen',
     title: msg`No answer from ${listHosts(silent)}`,
     because: 'Weave runs there and is linked with the peers, but no PEERS that could be read lists it.',
     remedy: helpFor(silent.map(({ host }) => host.poll)),
   });
+  return [...reportHostKeys(unread), ...noAnswer];
 };
 
 /** Adds the way out to a finding that peers are down, whichever symptom has shown that. Waiting is none for a dead host. */

@@ -10,10 +10,10 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
-import type { ConnectionProblem } from '../../host/connection-problem.ts';
+import type { ConnectionProblem, HostKeyFault } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { sshCommandLine } from '../ssh-command.ts';
-import { changedKeyAdvice, createProblem } from '../ssh-problems.ts';
+import { changedKeyProblem, createProblem } from '../ssh-problems.ts';
 import { keyAlgorithms } from '../ssh-settings.ts';
 import { isBuiltInType, keyTypeOf } from '../wire.ts';
 import {
@@ -65,13 +65,10 @@ const canStoreKeys = (path: string): boolean => {
   }
 };
 
-/** Returns the advice on how to accept a new host key, which `ssh` would add to `file`. */
-const acceptKeyAdvice = (host: HostConfig, file: string): string => {
-  if (!canStoreKeys(file))
-    return `accept it in the console. ${file} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
+/** Returns the login in which `ssh` asks whether to accept a new host key. */
+const acceptKeyCommand = (host: HostConfig): string => {
   const program = host.ssh?.refusesNewHostKeys ? 'ssh -o StrictHostKeyChecking=ask' : 'ssh';
-  const command = sshCommandLine({ ...host, identity: [] }).replace('ssh', program);
-  return `log in once: ${command}`;
+  return sshCommandLine({ ...host, identity: [] }).replace('ssh', program);
 };
 
 /** Returns the problem of a host that has no line in known_hosts. `shownKey` is the type and fingerprint of its key. */
@@ -89,10 +86,15 @@ export const unknownKeyProblem = (
     `There is no line for it in ${files.join(', ')}.`,
   ];
   if (notes.length > 0) sentences.push(`(${notes.join('; ')}.)`);
-  sentences.push(
-    `Nothing was sent. Compare the fingerprint on the host, then ${acceptKeyAdvice(host, first)}`,
-  );
-  return createProblem('host-key', sentences.join(' '));
+  const commands = canStoreKeys(first) ? [acceptKeyCommand(host)] : [];
+  const advice = commands[0]
+    ? `log in once: ${commands[0]}`
+    : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
+  sentences.push(`Nothing was sent. Compare the fingerprint on the host, then ${advice}`);
+  return {
+    ...createProblem('host-key', sentences.join(' ')),
+    hostKey: { is: 'unknown', shown: shownKey, commands },
+  };
 };
 
 /** A function that returns a parsed known_hosts file. `errorCode` is set if it could not be read. */
@@ -151,12 +153,11 @@ const isRsaKeyTooShort = (key: Buffer, host: HostConfig): boolean => {
   return keyTypeOf(key) === 'ssh-rsa' && estimatedBits < (host.ssh?.minRsaBits ?? 0);
 };
 
-/** Returns the message for a host key that matches none of the host's `lines`. A line's `at` is `FILE:LINE`. */
-const describeChangedKey = (name: string, shownKey: string, lines: readonly KnownHost[]): string => {
+/** Returns the problem of a host key that matches none of the host's `lines`. A line's `at` is `FILE:LINE`. */
+const mismatchProblem = (name: string, shownKey: string, lines: readonly KnownHost[]): ConnectionProblem => {
   const listedKeys = lines.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
   const files = lines.map(({ at }) => at.replace(/:\d+$/, ''));
-  const advice = changedKeyAdvice(name, files);
-  return `The host key of ${name} has changed: it showed ${shownKey}, but ${listedKeys.join('; ')}. ${advice}`;
+  return changedKeyProblem(name, shownKey, files, listedKeys.join('; '));
 };
 
 /** Returns why only the system's `ssh` can check a host with one of these lines; undefined if it has neither. */
@@ -183,11 +184,9 @@ const checkHostKey = (
   const trustedLines = lines.filter(({ marker }) => marker === undefined);
   const unsupportedLines = trustedLines.filter(({ type }) => !isBuiltInType(type));
   const fallbackReason = findFallbackReason(authority, unsupportedLines[0]);
-  const problem = (text: string): HostKeyProblem => ({
-    why: createProblem('host-key', text),
-    question: null,
-    fallbackReason,
-  });
+  const refusal = (why: ConnectionProblem): HostKeyProblem => ({ why, question: null, fallbackReason });
+  const problem = (text: string, hostKey?: HostKeyFault) =>
+    refusal({ ...createProblem('host-key', text), ...(hostKey && { hostKey }) });
 
   if (isRsaKeyTooShort(key, host))
     return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
@@ -198,6 +197,7 @@ const checkHostKey = (
     return problem(
       `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
         'Do not connect before its owner has explained this.',
+      { is: 'revoked', shown: describeKey(), commands: [] },
     );
   if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
   if (trustedLines.some((line) => linesWithShownKey.includes(line))) return null;
@@ -207,7 +207,7 @@ const checkHostKey = (
         `${unsupportedLines[0].at} has a key of the type ${unsupportedLines[0].type}, which only ssh can check. ` +
         `Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
     );
-  if (trustedLines.length > 0) return problem(describeChangedKey(name, describeKey(), trustedLines));
+  if (trustedLines.length > 0) return refusal(mismatchProblem(name, describeKey(), trustedLines));
   // No key is listed for this port, but this one may be for port 22.
   if (linesWithShownKey.some(({ marker }) => marker === undefined)) return null;
 

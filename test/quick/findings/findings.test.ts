@@ -16,7 +16,7 @@ import {
 import { UNREPORTED } from '../../../source/host/facts/known.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
-import { problemFromError } from '../../../source/ssh/ssh-problems.ts';
+import { changedKeyProblem, problemFromError } from '../../../source/ssh/ssh-problems.ts';
 import type { ConnectionFault } from '../../../source/weave/peer-report.ts';
 import { readConnection } from '../../../source/weave/read-report.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../../support/cluster/containers.ts';
@@ -699,6 +699,27 @@ const problems: Readonly<Record<string, ClusterView>> = {
     hostState(address(7), silent()),
   ]),
   'unseen: no SSH': view(withLook(hosts(3), 2, silent())),
+  'unseen: a changed host key': view(
+    withLook(
+      hosts(3),
+      2,
+      silent(changedKeyProblem('c', 'ssh-ed25519 SHA256:abc', ['/home/me/.ssh/known_hosts'])),
+    ),
+  ),
+  'unseen: an unknown host key': view(
+    withLook(
+      hosts(3),
+      2,
+      silent({ kind: 'host-key', hostKey: { is: 'unknown', shown: 'SHA256:abc', commands: ['ssh c'] } }),
+    ),
+  ),
+  'unseen: a revoked host key': view(
+    withLook(
+      hosts(3),
+      2,
+      silent({ kind: 'host-key', hostKey: { is: 'revoked', shown: 'SHA256:abc', commands: [] } }),
+    ),
+  ),
   'unseen: no SSH to any host': view(all(2).map((id) => hostState(id, silent()))),
   'unseen: the peer that is the way to the other is down': view(
     all(2).map((id, at) => {

@@ -1,0 +1,70 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { type HostKeyFault, PRINT_HOST_KEYS, WHY_KEY_CHANGES } from '../../host/connection-problem.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { adviceWithCommands, findingAbout } from '../finding.ts';
+
+// Findings about hosts that answer, but whose key for SSH is not the one in known_hosts.
+
+type Refused = HostKeyFault & { readonly id: HostAddress };
+
+/** Returns why a host's key was refused; undefined if it wasn't. */
+export const hostKeyFault = ({ poll }: HostState): HostKeyFault | undefined =>
+  poll?.kind === 'silent' ? poll.why.hostKey : undefined;
+
+/** The most fingerprints that a finding lists. The page of each peer has its own. */
+const MAX_SHOWN = 3;
+
+const describeShown = (refused: readonly Refused[]): Message =>
+  joinMessages(refused.slice(0, MAX_SHOWN).map(({ id, shown }) => msg`${hostRef(id)} shows ${shown}.`));
+
+const compareThen = (next: string, refused: readonly Refused[]): Message => {
+  const commands = refused.flatMap((one) => one.commands);
+  const compare = msg`Compare the fingerprint with what this prints on the host:${commandLines([PRINT_HOST_KEYS])}`;
+  return commands.length > 0
+    ? msg`${compare}${adviceWithCommands(next, commands)}`
+    : msg`${compare}If it is the same, accept it when the dashboard asks.`;
+};
+
+const TEXTS = {
+  changed: {
+    is: ['has changed', 'have changed'],
+    because: WHY_KEY_CHANGES,
+    remedy: (refused: readonly Refused[]) =>
+      compareThen(
+        'If it is the same, remove the old key on your machine, and accept the new one at the next login:',
+        refused,
+      ),
+  },
+  unknown: {
+    is: ['is not known', 'are not known'],
+    because: 'Your known_hosts has no line for it, so nothing was sent.',
+    remedy: (refused: readonly Refused[]) =>
+      compareThen('If it is the same, log in once from your machine, and accept it:', refused),
+  },
+  revoked: {
+    is: ['is revoked', 'are revoked'],
+    because: 'Your known_hosts marks it as revoked, so nothing was sent.',
+    remedy: () => 'Do not connect before its owner has explained this.',
+  },
+} as const satisfies Record<HostKeyFault['is'], unknown>;
+
+/** Reports those of these hosts whose key was refused, with one finding for each reason. */
+export const reportHostKeys = (hosts: readonly { readonly id: HostAddress; readonly host: HostState }[]) => {
+  const all = hosts.flatMap(({ id, host }) => {
+    const fault = hostKeyFault(host);
+    return fault ? { ...fault, id } : [];
+  });
+  return [...Map.groupBy(all, ({ is }) => is)].flatMap(([reason, refused]) => {
+    const { is, because, remedy } = TEXTS[reason];
+    const [keys, verb] = refused.length === 1 ? ['key', is[0]] : ['keys', is[1]];
+    return findingAbout(refused, {
+      id: 'unseen',
+      subject: [`${reason}-key`, ...refused.map(({ id }) => id)],
+      title: msg`The host ${keys} of ${listHosts(refused)} ${verb}`,
+      because: msg`${describeShown(refused)} ${because}`,
+      remedy: remedy(refused),
+    });
+  });
+};
