@@ -36,13 +36,10 @@ import {
 import { reportBlockedUdp } from './network/blocked-udp.ts';
 import { reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts';
 import { reportClosedPorts } from './network/closed-ports.ts';
-import {
-  reportDuplicateAddresses,
-  reportLostExposures,
-  reportMissingNameServers,
-} from './network/container-addresses.ts';
+import { reportDuplicateAddresses, reportMissingNameServers } from './network/container-addresses.ts';
 import { reportContainerFaults, reportDeadNames } from './network/containers.ts';
 import { reportDockerFaults } from './network/docker.ts';
+import { reportLostExposures, reportNarrowExposures } from './network/exposures.ts';
 import { reportTrafficFailures } from './network/traffic.ts';
 import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
 import { reportTransports } from './network/transport.ts';
@@ -140,6 +137,8 @@ export const findingTable = {
   // Docker's network `weave`, or the container with weave's data, was deleted. Remedy: Run the command in the finding.
   'docker-network-missing': { suppressedBy: ['change'] },
   'weavedb-missing': { suppressedBy: ['change'] },
+  // A host exposes only a part of its containers' subnet, which cuts the containers in that part off. Remedy: Run `weave hide` as in the finding.
+  'expose-narrow': { isAboutTraffic: true, suppressedBy: ['change'] },
   // Note: a host has lost its address of `weave expose`. Remedy: Run the command in the finding.
   'expose-lost': { suppressedBy: ['change'] },
   // Note: the last DNS name of a running container was removed. Remedy: Run `weave dns-add`.
@@ -350,6 +349,7 @@ export const trafficFinders: readonly Finder[] = [
   reportDuplicateAddresses,
   reportMissingNameServers,
   reportDockerFaults,
+  reportNarrowExposures,
   reportLostExposures,
   reportDeadNames,
 ];

@@ -98,6 +98,8 @@ export type HostContainers = {
   /** The addresses that weave keeps for the host itself, after `weave expose`, and their names. */
   readonly exposed?: readonly string[];
   readonly exposedNames?: readonly string[];
+  /** Set if the host is exposed, and packets that stay on its bridge never meet iptables. */
+  readonly isBridgeUnfiltered?: true;
   /** The addresses that the host really has on weave's bridge. A reboot loses them. Missing if they are not known. */
   readonly bridgeAddresses?: readonly string[];
   /** The other containers, up to 200 in each state. */
@@ -254,6 +256,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> => {
     stoppedIds: readIds(fields, 'stopped-containers'),
     ...(foreignNames.length > 0 && { foreignNames }),
     ...(exposed && { exposed: readAddresses(exposed) }),
+    ...(fields.first('bridge-unfiltered') && { isBridgeUnfiltered: true }),
     ...(exposedNames && { exposedNames: readNames(exposedNames) }),
     bridgeAddresses: readDeviceAddresses(fields)?.flatMap(({ device, cidr }) =>
       device === 'weave' ? cidr : [],

@@ -6,12 +6,13 @@ import { reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { whyHostsAreApart, whyNoPath } from '../../cluster/connection/missing-path.ts';
 import { findDnsName } from '../../cluster/connection/request.ts';
 import { describeSearchGaps, findContainers, findExposed } from '../../cluster/containers.ts';
+import { findExposureBetween } from '../../cluster/exposures.ts';
 import { deadNames } from '../../cluster/traffic/dead-names.ts';
 import { bridgeMtu, currentFacts } from '../../cluster/traffic/path-faults.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import { adviceWithCommands, repairOn } from '../finding.ts';
-import { describeLostExposure } from '../network/container-addresses.ts';
 import { removeNameCommand } from '../network/containers.ts';
+import { describeLostExposure, describeNarrowExposure } from '../network/exposures.ts';
 import { type Diagnosis, noPath } from './diagnosis.ts';
 import { diagnoseDuplicate, diagnoseLoss, diagnoseUnstarted } from './ends.ts';
 import { diagnoseLookup } from './lookup.ts';
@@ -100,6 +101,12 @@ const diagnoseAbsence = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   if (obstacle) return noPath(test, obstacle);
   if (!owner && !exposedBy && answersArp === false) return diagnoseUnusedAddress(view, test, address);
   return null;
+};
+
+/** Diagnoses packets that get lost at the edge of a subnet that a host has exposed; otherwise null. */
+const diagnoseExposure = (view: ClusterView, { result, source, address }: Suspect): Diagnosis | null => {
+  const narrow = result === 'lost' && source !== null && findExposureBetween(view, [source, address]);
+  return narrow ? { cause: 'no-path', ...describeNarrowExposure(view, narrow) } : null;
 };
 
 const onlyPingsFail = (
@@ -193,7 +200,9 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   // If even ARP fails, a rule against any kind of packet may be the cause. Dropped ARP is recorded as `ping`.
   const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
-  return diagnoseWithoutRule(test, suspect, isTcpAnswered && isAnswerFromTarget);
+  return (
+    diagnoseExposure(view, suspect) ?? diagnoseWithoutRule(test, suspect, isTcpAnswered && isAnswerFromTarget)
+  );
 };
 
 /**

@@ -102,7 +102,11 @@ const describeSteps = (
 };
 
 /** Findings that say nothing about the path. If one is about an end of the connection, the diagnosis has it. */
-const OF_SINGLE_CONTAINERS: readonly Finding['id'][] = ['container-address-duplicate', 'name-server-missing'];
+const OF_SINGLE_CONTAINERS: readonly Finding['id'][] = [
+  'container-address-duplicate',
+  'expose-narrow',
+  'name-server-missing',
+];
 
 /** Converts a diagnosis to a finding. It has an `answer` if only pings fail, which is no more than a note. */
 const toFinding = (

@@ -1,18 +1,11 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
-import {
-  type AddressHolder,
-  describeHolders,
-  duplicateAddresses,
-  holdersOf,
-} from '../../cluster/address-holders.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { type ExposedAddress, listExposed } from '../../cluster/containers.ts';
+import { type AddressHolder, describeHolders, duplicateAddresses } from '../../cluster/address-holders.ts';
 import { type MissingNameServer, missingNameServers } from '../../cluster/name-servers.ts';
-import { type FindingContext, findingAbout, repairOn } from '../finding.ts';
+import { type FindingContext, findingAbout } from '../finding.ts';
 
-// Findings about addresses on the weave network: those in use twice, those of name servers that are gone, and those
-// that a host took for itself by `weave expose` and has lost. The connection test shares the `describe…` functions.
+// Findings about addresses on the weave network: those in use twice, and those of name servers that are gone.
+// The connection test shares the `describe…` functions.
 
 /** The most addresses that get a finding each. After a split, hundreds may be in use twice. */
 const MAX_DUPLICATES = 10;
@@ -36,40 +29,6 @@ export const reportDuplicateAddresses = (context: FindingContext) =>
       ...describeDuplicate(ip, holders),
     }),
   );
-
-/** Says that a host has lost an address of `weave expose`, and how it gets it back. */
-export const describeLostExposure = (view: ClusterView, { host, cidr, ip }: ExposedAddress) => {
-  const holders = holdersOf(view, ip);
-  const loss = {
-    title: msg`${hostRef(host)} has lost ${ip}, its address of weave expose`,
-    because: 'Weave keeps the address for the host, but does not put it on the bridge again after a reboot.',
-  };
-  if (holders.length > 0)
-    return {
-      ...loss,
-      remedy: msg`It is now the address of ${describeHolders(holders)}, so expose the host at another one.`,
-    };
-  return {
-    ...loss,
-    ...repairOn([host], {
-      advice: msg`To get it back, run on ${hostRef(host)}, and add that to what runs at boot:`,
-      commands: [`weave expose ${cidr}`],
-    }),
-  };
-};
-
-/** Notes the addresses of `weave expose` that their hosts no longer have. */
-export const reportLostExposures = (context: FindingContext) =>
-  listExposed(context)
-    .filter(({ isLost }) => isLost)
-    .flatMap((lost) =>
-      findingAbout([lost.host], {
-        id: 'expose-lost',
-        severity: 'info',
-        subject: [lost.ip],
-        ...describeLostExposure(context, lost),
-      }),
-    );
 
 const NAME_SERVER_CAUSES: Readonly<Record<MissingNameServer['cause'], string>> = {
   closed: 'The host has that address, but nothing listens on its port 53.',

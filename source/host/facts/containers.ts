@@ -30,7 +30,7 @@ export const containers = defineFact({
   subject: 'containers',
   readWhen: 'always',
   fields: {
-    ...allOf('containers containers-known unlisted-containers', keep),
+    ...allOf('containers containers-known unlisted-containers bridge-unfiltered', keep),
     // Id, name, attach method, link state, restart policy, addresses, DNS names, removed DNS names.
     'attached-container': columns(id, pseudonym, state, state, state, addresses, names, names),
     'unlinked-container': columns(id, pseudonym, addresses),

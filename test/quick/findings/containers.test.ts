@@ -25,6 +25,10 @@ const idsOf = (states: ReturnType<typeof statesOf>) =>
 const at = (address: string, over: Partial<Container> = {}) =>
   containersOf([container('web', { addresses: [address], ...over })]);
 
+const web = container('web', { addresses: ['10.32.0.5/12'] });
+const stock = container('stock', { addresses: ['10.44.9.20/12'] });
+const PART = { exposed: ['10.44.9.1/24'], bridgeAddresses: ['10.44.9.1/24'] };
+
 const DUPLICATE = 'warning container-address-duplicate';
 
 it.each([
@@ -49,6 +53,43 @@ it.each([
     containersOf([], { exposed: ['10.32.0.9/12'], bridgeAddresses: [] }),
     'info expose-lost',
   ],
+  [
+    'an exposed part of the subnet with a container of that host',
+    at('10.32.0.5/12'),
+    containersOf([stock], PART),
+    'warning expose-narrow',
+  ],
+  [
+    'an exposed part of the subnet with a container of another host',
+    containersOf([stock]),
+    containersOf([web], PART),
+    'warning expose-narrow',
+  ],
+  [
+    'an exposed part of the subnet without a container',
+    none,
+    containersOf([web], PART),
+    'info expose-narrow',
+  ],
+  [
+    "an exposed part of the subnet whose traffic doesn't cross that host",
+    containersOf([stock, web]),
+    containersOf([], PART),
+    'info expose-narrow',
+  ],
+  [
+    'an exposed part of the subnet on a bridge that iptables does not see',
+    at('10.32.0.5/12'),
+    containersOf([stock], { ...PART, isBridgeUnfiltered: true }),
+    'info expose-narrow',
+  ],
+  [
+    'an exposed part beside the whole subnet',
+    at('10.32.0.5/12'),
+    containersOf([stock], { bridgeAddresses: ['10.44.9.1/24', '10.40.0.1/12'] }),
+    '',
+  ],
+  ['an exposed subnet of isolated containers', at('10.44.9.5/24'), containersOf([], PART), ''],
   [
     'an exposed address of a host that lists no addresses',
     none,
@@ -79,6 +120,26 @@ it.each([
   ],
 ])('judges %s', (_, h1, h2, expected) => {
   expect(idsOf(statesOf(h1, h2))).toBe(expected);
+});
+
+it.each([
+  ['is released, if weave has allocated it', PART, 'weave hide net:10.44.9.0/24'],
+  ['is hidden, if weave has not allocated it', { ...PART, exposed: [] }, 'weave hide 10.44.9.1/24'],
+  [
+    'is hidden alone, if the host has another one there',
+    { ...PART, exposed: ['10.44.9.1/24', '10.44.9.2/28'], bridgeAddresses: ['10.44.9.1/24', '10.44.9.2/28'] },
+    'weave hide 10.44.9.1/24',
+  ],
+  [
+    'comes back with the whole subnet, if it is lost',
+    { ...PART, bridgeAddresses: [] },
+    'weave expose 10.44.9.1/12',
+  ],
+])('a narrow exposed address %s', (_, exposure, command) => {
+  const [finding] = collectFindings(
+    modelOf(statesOf(containersOf([web]), containersOf([stock], exposure))).view,
+  );
+  expect(finding?.repair?.map((one) => one.command)).toEqual([command]);
 });
 
 it('takes a fixed address for moved if the reading of its old host is older', () => {

@@ -165,6 +165,19 @@ it.each<[string, string, Site, string, string]>([
     'no-path',
     'weave expose 10.40.0.1/12',
   ],
+  [
+    'a target in an exposed part of the subnet',
+    'db:80',
+    {
+      reach: to('lost yes'),
+      hosts: {
+        h1: { containers: containersOf([container('app', { addresses: ['10.32.0.7/12'] })]) },
+        ...onH2([db], { bridgeAddresses: ['10.40.0.9/24'] }),
+      },
+    },
+    'no-path',
+    'exposes only 10.40.0.0/24 of the subnet 10.32.0.0/12',
+  ],
   ['blocked pings alone', 'db', { reach: refused, drops: drop('ping') }, 'works', 'Only ICMP'],
   [
     'a second address that answers without a container',

@@ -95,6 +95,9 @@ const defects = {
   'lost exposure': {
     probe: withField('exposed 10.2.1.1/24\n= address 3: docker0 inet 172.17.0.1/16 scope global'),
   },
+  'narrow exposure': {
+    probe: withField('exposed 10.32.0.249/29\n= address 3: weave inet 10.32.0.249/29 scope global'),
+  },
   'loss in a connection': { connection: replacing(/ 0\/60/, ' 12/60 5/40') },
   'filter in a container': { connection: replacing(/ open -/, ' lost yes') },
 } as const satisfies Record<string, Defect>;

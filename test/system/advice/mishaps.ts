@@ -194,6 +194,11 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
   'a pruned network': { make: onH2('pruned network'), row: ['docker-network-missing: create the network'] },
   'a pruned weavedb': { make: onH2('pruned weavedb'), row: ['weavedb-missing: create weavedb'] },
   'an exposed address after a reboot': { make: onH2('lost exposure'), row: ['expose-lost: expose the host'] },
+  'an exposed part of the subnet': {
+    on: 'containers',
+    make: onH2('narrow exposure'),
+    row: ['expose-narrow: hide the host'],
+  },
   'a connection that loses packets': {
     on: 'containers',
     make: on('h1', defect('loss in a connection')),
