@@ -20,6 +20,7 @@ import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: '
 import libLockIsLease from './scripts/lib/lock-is-lease.sh' with { type: 'text' };
 import libLockRecord from './scripts/lib/lock-record.sh' with { type: 'text' };
 import libLockRetry from './scripts/lib/lock-retry.sh' with { type: 'text' };
+import libPath from './scripts/lib/path.sh' with { type: 'text' };
 import libProgramFailed from './scripts/lib/program-failed.sh' with { type: 'text' };
 import libReason from './scripts/lib/reason.sh' with { type: 'text' };
 import libRequestReport from './scripts/lib/request-report.sh' with { type: 'text' };
@@ -115,6 +116,7 @@ const includes = {
   'lib/lock-is-lease.sh': libLockIsLease,
   'lib/lock-record.sh': libLockRecord,
   'lib/lock-retry.sh': libLockRetry,
+  'lib/path.sh': libPath,
   'lib/program-failed.sh': libProgramFailed,
   'lib/reason.sh': libReason,
   'lib/request-report.sh': libRequestReport,
@@ -164,8 +166,8 @@ const includes = {
   'traffic/trace.sh': traceInWeave,
 };
 
-/** Makes a script self-contained, by putting in the text of the files that it includes. */
-const assemble = (text: string): string => assembleScript(text, includes);
+/** Makes a script self-contained: it gets the common PATH, and the text of the files that it includes. */
+const assemble = (text: string): string => assembleScript(libPath + text, includes);
 
 /**
  * The shell scripts as they are sent to hosts.

@@ -13,9 +13,7 @@
 
 unit=$1 state=$2 uptime_file=$3 parts=$4 container=${5:-weave}
 
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-LC_ALL=C
-export PATH LC_ALL
+export LC_ALL=C
 exec 2>/dev/null </dev/null
 
 # Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.

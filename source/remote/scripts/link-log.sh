@@ -9,9 +9,7 @@
 
 unit=$1 lines=$2 container=${3:-weave}
 
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-LC_ALL=C
-export PATH LC_ALL
+export LC_ALL=C
 exec 2>/dev/null </dev/null
 
 # Defines `export_settings UNIT FILE`, which exports the unit's variables, such as DOCKER_HOST.

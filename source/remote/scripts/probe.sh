@@ -52,9 +52,7 @@ case $env_file in \?*) env_file=${env_file#?} find_file=yes ;; *) find_file= ;; 
 case $weave in \?*) weave=${weave#?} find_script=yes ;; *) find_script= ;; esac
 case $extras in *starts*) will_start=yes ;; *) will_start= ;; esac
 
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-LC_ALL=C
-export PATH LC_ALL
+export LC_ALL=C
 set -f
 exec 2>/dev/null </dev/null
 

@@ -1,6 +1,8 @@
 # Gets weave's report by the curl in weave's container, which shares the network of the host.
 # Arguments, output and exit code are those of report.sh. If weave doesn't run, it ends as curl would.
 
+# sudo has replaced the PATH of report.sh.
+. ./lib/path.sh
 . ./lib/export-settings.sh
 . ./lib/reason.sh
 

@@ -34,6 +34,10 @@ const USUAL = [
   'wc',
 ];
 
+/** Takes the folders of this machine out of the PATH that scripts set, so that a test can leave a program out. */
+export const withoutSystemPath = (text: string): string =>
+  text.replaceAll(/PATH=\$PATH:\/usr\/local\/sbin[\w/:]*/g, '');
+
 /**
  * A folder that plays a host: its PATH holds only the usual tools and the stubs a test writes. `{}` in a stub stands
  * for the folder.
@@ -65,12 +69,11 @@ export const stubHost = (
     remove,
     /** Runs a command as sshd would, by a real shell; the PATH that the script adds to is gone, too. */
     run: (command: Command) => {
-      const withoutPath = (text: string) => text.replace(/^PATH=.*$/m, '');
-      const line = commandLine({ ...command, script: withoutPath(command.script) }, { sudo: false });
+      const line = withoutSystemPath(commandLine(command, { sudo: false }));
       const { stdout, status } = spawnSync(options.shell ?? '/bin/sh', ['-c', line], {
         encoding: 'utf8',
         env: { PATH: bin },
-        input: withoutPath(revealInput(command)) || 'must not be read',
+        input: withoutSystemPath(revealInput(command)) || 'must not be read',
       });
       return { stdout, status };
     },

@@ -483,7 +483,9 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     }
     const run = async (command: Command): Promise<string> => {
       const { script, name, args } = command;
-      const child = spawn(join(programs, 'sh'), ['-c', script, name, ...args], { env: { PATH: bare } });
+      const child = spawn(join(programs, 'sh'), ['-c', withoutSystemPath(script), name, ...args], {
+        env: { PATH: bare },
+      });
       let stdout = '';
       child.stdout.on('data', (text) => {
         stdout += text;

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commandLine } from '../../../source/remote/command.ts';
 import { PROJECTION, projectionPath, reportCommand } from '../../../source/remote/report.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { withoutSystemPath } from '../../support/shell/stub-host.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
 it('asks for the projection that a real weave 2.8.1 answered', () => {
@@ -30,7 +31,9 @@ describe('the command on the host', () => {
     for (const [name, script] of Object.entries(programs))
       writeFileSync(join(folder.path, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     const peer = inventoryPeer({ weave: join(folder.path, 'weave'), ...given });
-    const line = commandLine(reportCommand(peer, { full: true, timeout: 5000 }), { sudo: false });
+    const line = withoutSystemPath(
+      commandLine(reportCommand(peer, { full: true, timeout: 5000 }), { sudo: false }),
+    );
     const env = { PATH: folder.path };
     const { status, stdout } = spawnSync(join(folder.path, 'sh'), ['-c', line], { encoding: 'utf8', env });
     return [status, stdout];

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { HostConfig } from '../../../source/host/inventory.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import { type Command, commandLine } from '../../../source/remote/command.ts';
 import { rmpeerNotRunCodes, weaveRmpeer } from '../../../source/remote/tombstones.ts';
@@ -132,6 +133,27 @@ describe('right before a command runs, its script', () => {
       0,
       'reset-failed -- weave.service\n',
     ]);
+  });
+
+  it.each<[string, (peer: HostConfig) => Command]>([
+    ['reset', weaveReset],
+    ['connect', (peer) => weaveConnect(peer, '10.0.0.3')],
+    ['prime', weavePrime],
+    ['restart', unitAndWeaveRestart],
+  ])("gives weave %s a Docker in /usr/local/bin, and none of the login's variables", (_, command) => {
+    symlinkSync('/bin/sh', join(folder.path, 'sh'));
+    mkdirSync(join(folder.path, 'local'));
+    tool('local/docker', 'echo found');
+    tool('systemctl', 'exit 1');
+    tool('weave', `echo "$(docker) \${http_proxy-none}" >'${folder.path}/ran'`);
+    spawnSync(
+      '/bin/dash',
+      ['-c', line(command(host())).replaceAll(':/usr/local/bin:', `:${folder.path}/local:`)],
+      {
+        env: { PATH: `${folder.path}`, http_proxy: 'http://127.0.0.1:1' },
+      },
+    );
+    expect(readFileSync(join(folder.path, 'ran'), 'utf8')).toBe('found none\n');
   });
 
   it('says that prime changed nothing because docker is stopped', () => {

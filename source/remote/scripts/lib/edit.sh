@@ -16,9 +16,7 @@
 . ./lib/reason.sh
 
 umask 077
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-LC_ALL=C
-export PATH LC_ALL
+export LC_ALL=C
 
 # Prints the sha256 of its input, or nothing if the host has no tool for it.
 digest() {

@@ -2,16 +2,17 @@
 
 . ./lib/weave-settings.sh
 
-# export_settings UNIT FILE: exports weave's settings from the unit, its environment files, and FILE.
-# As in systemd, the files win over `Environment=`.
+# export_settings UNIT FILE: exports weave's settings from the unit, its environment files, and FILE, and lists them
+# in $settings. As in systemd, the files win over `Environment=`.
 export_settings() {
   properties=$(systemctl show -p Environment,EnvironmentFiles -- "$1" 2>/dev/null </dev/null)
 
   # systemd lists each file as `EnvironmentFiles=PATH (ignore_errors=...)`.
-  for setting in $({
+  settings=$({
     printf '%s\n' "$properties" | unit_variables
     for file in $(printf '%s\n' "$properties" | sed -n 's/^EnvironmentFiles*=\(.*\) (.*/\1/p') "$2"; do
       [ ! -f "$file" ] || { cat -- "$file"; echo; }
     done
-  } | weave_settings); do export "${setting?}"; done
+  } | weave_settings)
+  for setting in $settings; do export "${setting?}"; done
 }

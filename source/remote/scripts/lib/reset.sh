@@ -1,6 +1,6 @@
 # The end of weave/reset.sh and weave/wipe.sh: runs `weave "$@"`, leaves the unit inactive, and exits.
 #
-# Needs: $weave (the script) and $unit, from lib/weave-setup.sh.
+# Needs: `run_weave` and $unit, from lib/weave-setup.sh.
 
 . ./lib/reason.sh
 . ./lib/unit-override.sh
@@ -13,7 +13,7 @@ no | '') ;;
 *) override_unit Restart=no && [ "$(unit_property Restart)" = no ] || refuse 75 unit-restarts "$unit" ;;
 esac
 
-"$weave" "$@" || exit
+run_weave "$@" || exit
 
 # Wait up to 10 s for the unit to finish stopping.
 for _ in 1 2 3 4 5 6 7 8 9 10; do

@@ -3,10 +3,10 @@
 # Arguments: the weave script, weave's control address, the environment file, the unit. `weaveSetupArguments` makes
 #            them.
 # Sets:      $weave, $unit, $container (the name of weave's container), and the environment of the unit.
+# Defines:   `run_weave ARGUMENT...` and `exec_weave ARGUMENT...`.
 
 . ./lib/export-settings.sh
 
-# shellcheck disable=SC2034 # Not every script needs $weave.
 weave=$1 control=$2 settings_file=$3 unit=$4
 export_settings "$unit" "$settings_file"
 # A control address that the config sets wins over that of the unit. So the unit's WEAVE_HTTP_ADDR stays only if the
@@ -15,3 +15,9 @@ export_settings "$unit" "$settings_file"
 # shellcheck disable=SC2034 # Not every script needs it.
 container=${WEAVE_CONTAINER_NAME:-weave}
 shift 4
+
+# Weave's script reads dozens of variables. It gets only those of the unit, as in its trial (probe/trial.sh).
+# shellcheck disable=SC2086 # The settings are plain words.
+exec_weave() { exec env -i PATH="$PATH" $settings WEAVE_HTTP_ADDR="$WEAVE_HTTP_ADDR" "$weave" "$@"; }
+# shellcheck disable=SC2317 # Not every script needs it.
+run_weave() (exec_weave "$@")

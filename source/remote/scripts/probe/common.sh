@@ -5,8 +5,6 @@ nl='
 '
 # The prefix for commands that need root: `sudo -n`, or empty.
 sudo=
-# For commands that run without the account's environment.
-search_path=$PATH
 # The folder in which a host of the demo keeps its files. It is empty on real hosts.
 root=
 # The arguments of `weave launch` that were found so far, without secrets. Their host names are looked up.

@@ -5,10 +5,11 @@
 #   $writes             the paths of `--write`, one on each line (probe.sh)
 #   $regular_files      the files that a change has read, one on each line (environment.sh, inspect.sh)
 
-# try_weave WORD: runs `weave WORD` with the unit's variables and no others. Prints its output, and then its exit code.
+# try_weave WORD: runs `weave WORD` in the environment of `exec_weave` (lib/weave-setup.sh). Prints its output, and then
+# its exit code.
 try_weave() {
   trial_name=weave-console-trial-$$-$1
-  $sudo $long_timeout env -i PATH="$search_path" $settings ${control:+WEAVE_HTTP_ADDR=$control} \
+  $sudo $long_timeout env -i PATH="$PATH" $settings ${control:+WEAVE_HTTP_ADDR=$control} \
     WEAVEEXEC_DOCKER_ARGS="--name $trial_name" "$weave" "$1" 2>&1
   trial_code=$?
   # `--rm` misses a container that hangs, and sometimes one that could not start.

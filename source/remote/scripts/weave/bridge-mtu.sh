@@ -14,7 +14,6 @@
 
 mtu=$1 format=$2
 
-PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 set -f
 exec </dev/null
 

@@ -7,7 +7,7 @@
 #             70  there is no temporary folder, and weave wasn't asked
 #             otherwise weave's
 
-# Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
+# Takes the first four arguments, exports the unit's variables, and defines `exec_weave`.
 . ./lib/weave-setup.sh
 # Defines `explain REASON`, which prints a reason for the console.
 . ./lib/reason.sh
@@ -21,7 +21,7 @@ rm -r "$folder"
 # Detach weave from the SSH session, so that it goes on waiting after this script has ended.
 (
   trap '' HUP
-  exec "$weave" prime >&3 2>&5 3>&- 5>&-
+  exec_weave prime >&3 2>&5 3>&- 5>&-
 ) </dev/null >/dev/null 2>&1 4<&- 6<&- &
 client=$!
 

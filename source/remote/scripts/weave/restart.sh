@@ -8,7 +8,7 @@
 
 exec </dev/null
 systemctl stop -- "$unit"
-"$weave" stop
+run_weave stop
 # A launch removes a container that has exited, but not one that never ran.
 docker rm -- "$container" >/dev/null 2>&1
 # A unit that has failed too often refuses to start.

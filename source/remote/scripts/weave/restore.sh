@@ -38,7 +38,7 @@ await_weave() {
     [ $tries -lt 45 ] || refuse 1 weave-silent
     sleep 1
   done
-  held=$("$weave" ps | awk '{ for (at = 3; at <= NF; at++) printf " %s=%s", $1, $at }')
+  held=$(run_weave ps | awk '{ for (at = 3; at <= NF; at++) printf " %s=%s", $1, $at }')
 }
 
 holds() { case $held in *" $1=$2"*) ;; *) return 1 ;; esac; }
@@ -63,7 +63,7 @@ find_successor() {
   # Until then, the old container may still have the name.
   case $(systemctl show -p ActiveState,Job -- "$owning_unit") in *Job=[1-9]* | *activating*) return 1 ;; esac
   found=$(docker inspect -f "$process_format" --type container "$owner" 2>/dev/null) && [ "${found#* }" != 0 ] || return
-  found=$("$weave" ps "$(printf %.12s "$found")" | tr -d '\r' | awk -v old="$address" '
+  found=$(run_weave ps "$(printf %.12s "$found")" | tr -d '\r' | awk -v old="$address" '
     function subnet(ip, bits,  byte) {
       split(ip, byte, ".")
       return int((((byte[1] * 256 + byte[2]) * 256 + byte[3]) * 256 + byte[4]) / 2 ^ (32 - bits))
@@ -91,7 +91,7 @@ follow() {
 # Carries out the current line of the input.
 restore() {
   case $kind in
-  expose) holds weave:expose "$address" || "$weave" expose "$address" ;;
+  expose) holds weave:expose "$address" || run_weave expose "$address" ;;
   own) holds "$owner" "$address/" && add_name ;;
   follow) owning_unit=${name#* } name=${name%% *}; follow ;;
   *) add_name ;;

@@ -18,7 +18,7 @@ state=$1 name=$2 run=$3 on=$4
 
 # This prints a line `NAME(NICKNAME)` for each known peer, and indented lines for links. While weave isn't ready (503),
 # for example if the dead peer owned all addresses, it prints them on stderr and exits with 1.
-peers=$("$weave" status peers </dev/null 2>&1)
+peers=$(run_weave status peers </dev/null 2>&1)
 # A peer's name has the form of a MAC address. Without any, the output is no list of peers.
 case $peers in *??:??:??:??:??:??'('*) ;; *) refuse 78 peers-unknown ;; esac
 
@@ -48,7 +48,7 @@ case $? in
 esac
 save
 
-"$weave" rmpeer "$name"
+run_weave rmpeer "$name"
 code=$?
 # The console takes 78 (this script) and 73 (lock/fence.sh) to mean "rmpeer didn't run". It has run, so report 1.
 case $code in 73 | 78) exit 1 ;; esac

@@ -5,4 +5,4 @@
 
 . ./lib/weave-setup.sh
 
-exec "$weave" "$@" </dev/null
+exec_weave "$@" </dev/null

@@ -6,4 +6,4 @@
 . ./lib/weave-setup.sh
 
 exec </dev/null
-systemctl stop -- "$unit" && exec "$weave" stop
+systemctl stop -- "$unit" && exec_weave stop
