@@ -33,6 +33,7 @@ import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { needs } from '../../support/runner/requirements.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';
 import { LocalLink } from '../../support/shell/local-shell.ts';
+import { withoutSystemPath } from '../../support/shell/stub-host.ts';
 
 const root = mkdtempSync(join(tmpdir(), "weave-console-it's $(a) lock-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
