@@ -181,7 +181,7 @@ export const findingTable = {
   // A removed peer is back, or could start again. Remedy: [Reset it](changes/reset.md) if it has stale data. If it agrees
   // with the peers, [take it out or add it](members.md#work-by-hand).
   'removed-came-back': { isDanger: true },
-  // A change was [given up or force-unlocked](changes/README.md#give-a-change-up), or a peer is reset or marked as removed but
+  // A change was [given up or force-unlocked](changes/interruptions.md#give-a-change-up), or a peer is reset or marked as removed but
   // still in PEERS. Remedy: Run the change that the finding names, or choose one of the two.
   'unfinished-change': { isStop: true },
   // A running peer is missing from your config or from PEERS, or is listed under its old address. Remedy: Stop it, add it,
