@@ -26,7 +26,7 @@ import {
   changesMembers,
   type PeerView,
 } from '../cluster/cluster-view.ts';
-import type { Severity } from '../cluster/describe/peer-status.ts';
+import { isRestarting, type Severity } from '../cluster/describe/peer-status.ts';
 import { advisedSyncSource } from '../cluster/describe/sync-sources.ts';
 import { withDetectedSetup } from '../cluster/host-layout.ts';
 import type { PeerDirectory } from '../cluster/identity/directory.ts';
@@ -35,7 +35,6 @@ import { hasOwnRing } from '../cluster/members/signs.ts';
 import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
 import { hostsInState, type RuleResult } from '../cluster/rules/rule.ts';
-import { knownValue } from '../host/facts/known.ts';
 import { currentHost, type Host, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { unitName } from '../remote/unit.ts';
@@ -137,9 +136,6 @@ const isAtRest = ({ state, host }: PeerView): boolean => {
   const unitState = currentHost(host).unit?.active;
   return unitState !== 'activating' && unitState !== 'deactivating';
 };
-
-const isRestarting = ({ state, host }: PeerView): boolean =>
-  state !== 'ready' && state !== 'silent' && knownValue(currentHost(host).facts?.restarting) === true;
 
 /**
  * Prepares a view for the `report…` functions. A running change stops weave and edits files on its hosts, which must

@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatPercent } from '../../base/text/formatting.ts';
 import { hostPart, isIp } from '../../host/address.ts';
-import { loginWaitsFor } from '../../host/host-state.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import { currentHost, loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
@@ -84,6 +85,10 @@ export const nameWithAddress = (
 /** Whether a peer seems to be down: SSH fails as on a dead host, and none of the peers that answer sees it. */
 export const appearsDown = ({ state, host, seenBy }: PeerView, { reports }: ClusterView): boolean =>
   state === 'silent' && reports.length > 0 && polledLiveness(host, seenBy).state === 'dead';
+
+/** Whether weave is not ready because its host is finishing a restart alone. */
+export const isRestarting = ({ state, host }: PeerView): boolean =>
+  state !== 'ready' && state !== 'silent' && knownValue(currentHost(host).facts?.restarting) === true;
 
 /** The status of a peer as people see it: its `PeerState`, or a more exact one where the cause is known. */
 export type PeerStatus =
@@ -169,6 +174,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
  * If weave is ready but its containers have a traffic problem, the problem is shown instead, such as `cut off`.
  */
 export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
+  if (isRestarting(peer)) return { tone: 'warning', text: 'restarting' };
   const status = peerStatus(peer, view);
   const trouble = status === 'ready' ? trafficTroubles(view).get(peer.id) : undefined;
   return trouble ? { tone: 'critical', text: trouble } : stateWords[status];

@@ -4,6 +4,7 @@ import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-
 import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import { beginsJob } from '../../../source/change/steps/job.ts';
 import { buildExitSummary } from '../../../source/cli/console/exit-summary.ts';
+import { describePeer } from '../../../source/cluster/describe/peer-status.ts';
 import type { ActiveChange, ChangeRequest, StartResult } from '../../../source/session/change/model.ts';
 import { changeOf, five, maintenanceOf } from '../../support/plans/steps.ts';
 import { MUTE_LASTS, openSite } from '../../system/advice/site.ts';
@@ -106,6 +107,8 @@ describe('a restart', () => {
     const findings = async () =>
       (await site.findings()).map(({ severity, title }) => `${severity}: ${title}`);
     expect(await findings()).toEqual(['warning: h1 is still restarting']);
+    const { view } = site.session.snapshot();
+    expect(view.peers.map((peer) => describePeer(peer, view).text)).toContain('restarting');
     await site.pass(30_000);
     expect(await findings()).toEqual([]);
   });
