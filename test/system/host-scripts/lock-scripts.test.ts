@@ -33,6 +33,7 @@ import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { needs } from '../../support/runner/requirements.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';
 import { LocalLink } from '../../support/shell/local-shell.ts';
+import { withoutSystemPath } from '../../support/shell/stub-host.ts';
 
 const root = mkdtempSync(join(tmpdir(), "weave-console-it's $(a) lock-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -483,7 +484,9 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     }
     const run = async (command: Command): Promise<string> => {
       const { script, name, args } = command;
-      const child = spawn(join(programs, 'sh'), ['-c', script, name, ...args], { env: { PATH: bare } });
+      const child = spawn(join(programs, 'sh'), ['-c', withoutSystemPath(script), name, ...args], {
+        env: { PATH: bare },
+      });
       let stdout = '';
       child.stdout.on('data', (text) => {
         stdout += text;
