@@ -19,8 +19,8 @@ export type ConnectionProblemKind = (typeof problemKinds)[number];
 /** Why the key that a host showed was refused. */
 export type HostKeyFault = {
   readonly is: 'changed' | 'unknown' | 'revoked';
-  /** The key's fingerprint. */
-  readonly shown: string;
+  /** The key's fingerprint, and what known_hosts says of it: the rest of a text that begins with `HOST showed`. */
+  readonly evidence: string;
   /** What to run on this machine once the key has proved to be right. */
   readonly commands: readonly string[];
 };

@@ -180,10 +180,11 @@ export const changedKeyProblem = (
   listed = '',
 ): ConnectionProblem => {
   const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
+  const evidence = `${shown}${listed && `, but ${listed}`}.`;
   const text =
-    `The host key of ${name} has changed: it showed ${shown}${listed && `, but ${listed}`}. ${WHY_KEY_CHANGES} ` +
+    `The host key of ${name} has changed: it showed ${evidence} ${WHY_KEY_CHANGES} ` +
     `Compare the fingerprint with what ${PRINT_HOST_KEYS} prints on the host. If it is the same: ${commands.join(' && ')}`;
-  return { ...createProblem('host-key', text), hostKey: { is: 'changed', shown, commands } };
+  return { ...createProblem('host-key', text), hostKey: { is: 'changed', evidence, commands } };
 };
 
 /**

@@ -1,3 +1,4 @@
+import { clean } from '../../base/text/clean.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { type HostKeyFault, PRINT_HOST_KEYS, WHY_KEY_CHANGES } from '../../host/connection-problem.ts';
@@ -17,14 +18,16 @@ export const hostKeyFault = ({ poll }: HostState): HostKeyFault | undefined =>
 const MAX_SHOWN = 3;
 
 const describeShown = (refused: readonly Refused[]): Message =>
-  joinMessages(refused.slice(0, MAX_SHOWN).map(({ id, shown }) => msg`${hostRef(id)} shows ${shown}.`));
+  joinMessages(
+    refused
+      .slice(0, MAX_SHOWN)
+      .map(({ id, evidence }) => msg`${hostRef(id)} showed ${clean(evidence, 1000)}`),
+  );
 
 const compareThen = (next: string, refused: readonly Refused[]): Message => {
   const commands = refused.flatMap((one) => one.commands);
   const compare = msg`Compare the fingerprint with what this prints on the host:${commandLines([PRINT_HOST_KEYS])}`;
-  return commands.length > 0
-    ? msg`${compare}${adviceWithCommands(next, commands)}`
-    : msg`${compare}If it is the same, accept it when the dashboard asks.`;
+  return msg`${compare}${adviceWithCommands(next, commands)}`;
 };
 
 const TEXTS = {
@@ -39,13 +42,12 @@ const TEXTS = {
   },
   unknown: {
     is: ['is not known', 'are not known'],
-    because: 'Your known_hosts has no line for it, so nothing was sent.',
-    remedy: (refused: readonly Refused[]) =>
-      compareThen('If it is the same, log in once from your machine, and accept it:', refused),
+    because: 'Nothing was sent.',
+    remedy: (refused: readonly Refused[]) => compareThen('If it is the same, then log in once:', refused),
   },
   revoked: {
     is: ['is revoked', 'are revoked'],
-    because: 'Your known_hosts marks it as revoked, so nothing was sent.',
+    because: 'Nothing was sent.',
     remedy: () => 'Do not connect before its owner has explained this.',
   },
 } as const satisfies Record<HostKeyFault['is'], unknown>;

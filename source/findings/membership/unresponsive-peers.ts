@@ -39,7 +39,7 @@ const MAX_ERROR_LENGTH = 1000;
 const WEAVE_STOPPED = 'tcp-refused';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
-  'host-key': 'Log in with ssh, which says what is wrong with the host key.',
+  'host-key': 'Compare its host key with the host itself before you accept it.',
   auth: 'Check "user" and "identity" in the config, and authorized_keys on the host.',
   dns: 'Check "host" in the config, and that the name resolves on this machine.',
   refused: 'Check "host" and "port" in the config, and that sshd runs there.',

@@ -81,19 +81,17 @@ export const unknownKeyProblem = (
   // `ssh` would add the key to the first file, so that one is named even if it doesn't exist yet.
   const [first = '/dev/null', ...others] = host.knownHosts;
   const files = [first, ...others.filter(existsSync)];
-  const sentences = [
-    `The host key of ${name} is not known: it showed ${shownKey}.`,
-    `There is no line for it in ${files.join(', ')}.`,
-  ];
-  if (notes.length > 0) sentences.push(`(${notes.join('; ')}.)`);
+  const aside = notes.length > 0 ? ` (${notes.join('; ')}.)` : '';
+  const evidence = `${shownKey}. There is no line for it in ${files.join(', ')}.${aside}`;
   const commands = canStoreKeys(first) ? [acceptKeyCommand(host)] : [];
   const advice = commands[0]
     ? `log in once: ${commands[0]}`
     : `accept it in the console. ${first} can't keep it: for that, use a file such as ~/.ssh/known_hosts.`;
-  sentences.push(`Nothing was sent. Compare the fingerprint on the host, then ${advice}`);
+  const text = `The host key of ${name} is not known: it showed ${evidence} Nothing was sent. Compare the fingerprint on the host, then ${advice}`;
+  // Without a command, only the whole text says what to do.
   return {
-    ...createProblem('host-key', sentences.join(' ')),
-    hostKey: { is: 'unknown', shown: shownKey, commands },
+    ...createProblem('host-key', text),
+    ...(commands.length > 0 && { hostKey: { is: 'unknown', evidence, commands } }),
   };
 };
 
@@ -197,7 +195,7 @@ const checkHostKey = (
     return problem(
       `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
         'Do not connect before its owner has explained this.',
-      { is: 'revoked', shown: describeKey(), commands: [] },
+      { is: 'revoked', evidence: `${describeKey()}, which ${revoked.at} marks as revoked.`, commands: [] },
     );
   if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
   if (trustedLines.some((line) => linesWithShownKey.includes(line))) return null;

@@ -710,14 +710,28 @@ const problems: Readonly<Record<string, ClusterView>> = {
     withLook(
       hosts(3),
       2,
-      silent({ kind: 'host-key', hostKey: { is: 'unknown', shown: 'SHA256:abc', commands: ['ssh c'] } }),
+      silent({
+        kind: 'host-key',
+        hostKey: {
+          is: 'unknown',
+          evidence: 'SHA256:abc. There is no line for it in known_hosts.',
+          commands: ['ssh c'],
+        },
+      }),
     ),
   ),
   'unseen: a revoked host key': view(
     withLook(
       hosts(3),
       2,
-      silent({ kind: 'host-key', hostKey: { is: 'revoked', shown: 'SHA256:abc', commands: [] } }),
+      silent({
+        kind: 'host-key',
+        hostKey: {
+          is: 'revoked',
+          evidence: 'SHA256:abc, which known_hosts:2 marks as revoked.',
+          commands: [],
+        },
+      }),
     ),
   ),
   'unseen: no SSH to any host': view(all(2).map((id) => hostState(id, silent()))),
