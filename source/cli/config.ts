@@ -115,7 +115,18 @@ export const listClusters = ({ config }: FileOption): readonly string[] => {
 /** Saves a new cluster in the config file, and returns the lines to print. */
 export const addToConfig = ({ name, hosts, settings, config }: NewCluster): readonly string[] => {
   const { path } = addCluster(name, { ...settings, hosts: hosts.map(entryForDestination) }, config);
-  return [`Saved ${name} in ${path}. To open it:`, `  ${formatCommandLine([], { cluster: name, config })}`];
+  const saved = [
+    `Saved ${name} in ${path}. To open it:`,
+    `  ${formatCommandLine([], { cluster: name, config })}`,
+  ];
+  if (hosts.length !== 1) return saved;
+  // Elsewhere, one host stands for its whole cluster.
+  return [
+    ...saved,
+    'It has only this host. If the cluster has more peers, let the dashboard find them, and press S there:',
+    `  ${formatCommandLine(['config', 'remove', name], { config })}`,
+    `  ${formatCommandLine([], { ...settings, peers: hosts, cluster: name, config })}`,
+  ];
 };
 
 /**

@@ -38,7 +38,7 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
     ? ` ${connected} of ${configured} peers are linked, ${majority} needed.`
     : '';
   const doubt = doubtAboutUnmatchedEntries(context, `add ${it} to the config here`);
-  const advice = doubt ?? `Add ${it} to the config here.`;
+  const advice = doubt ?? `Add ${it} to the config here, which weave-console config edit opens.`;
   // No other finding shows a dead peer that owns nothing, and that nobody dials, as after an add by hand.
   const mayBeDown = doubt !== null && context.reports.every(({ report }) => report.peers.length < configured);
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';

@@ -76,6 +76,12 @@ describe('config add', () => {
       settings: { port: 2222 },
       config: path,
     };
+    expect(
+      addToConfig({ name: 'one', hosts: ['ops@a'], settings: {}, config: `${path}.one` }).slice(3),
+    ).toEqual([
+      `  weave-console config remove one --config ${path}.one`,
+      `  weave-console --config ${path}.one --cluster one --peers ops@a`,
+    ]);
     expect(addToConfig(asked)).toEqual([
       `Saved stage in ${path}. To open it:`,
       `  weave-console --config ${path} --cluster stage`,

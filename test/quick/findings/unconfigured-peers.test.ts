@@ -21,7 +21,9 @@ it('says that an unknown entry of PEERS may be a member that was never read', ()
 });
 
 it('does not suspect a silent member that has its own entry', () => {
-  expect(adviceWithSilent(address(2))).toMatch(/^Add it to the config here\./);
+  expect(adviceWithSilent(address(2))).toMatch(
+    /^Add it to the config here, which weave-console config edit opens/,
+  );
 });
 
 it('also suspects a silent host that counts as no member, because PEERS has only addresses', () => {
