@@ -120,6 +120,8 @@ export const removalState = defineState({
   endpoints: listField('addresses'),
   /** The containers that were attached there. They are saved only for the record. */
   containers: listField('containers'),
+  /** The running units there that would start weave again. */
+  starters: listField('starters'),
   /** The peer that runs `weave rmpeer`. */
   executor: textField('executor'),
   /** Its address, if it already refused SSH at the pre-check. */

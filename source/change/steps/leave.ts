@@ -1,8 +1,10 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import { findStarters } from '../../host/applications/starters.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
+import { applicationsOn } from '../applications/running.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
 import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
 import { type Check, type CheckContext, passesIf } from '../checks/check.ts';
@@ -25,8 +27,8 @@ import { disableUnitStep } from './unit.ts';
 // How a running peer leaves the cluster, for `remove` and `replace`. Its systemd unit is disabled, and then `weave
 // reset` hands the IP addresses that it owns over to another peer. For a dead peer, see `dead-peer.ts`.
 
-/** How many names of attached containers are saved for the record of the change. */
-const MAX_SAVED_CONTAINERS = 50;
+/** How many names of containers, and of units, the lock record gets. */
+const MAX_SAVED_NAMES = 50;
 
 /**
  * How often weave sends other peers its ring. A handover is watched this long, so that even a peer that the console
@@ -48,6 +50,12 @@ const isHandoverFinal = (context: CheckContext, id: HostAddress, others: readonl
   const seesUnaskedPeer = reports.some(({ peers }) => peers.some(({ name }) => !names.has(name)));
   return !seesUnaskedPeer && sameRing(others).run(context).level === 'pass';
 };
+
+function runningStarters(context: CheckContext, id: HostAddress): readonly string[] {
+  const facts = applicationsOn(context, id);
+  const starters = facts ? findStarters(facts, 'removal') : [];
+  return starters.flatMap(({ name, when }) => (when === 'boot' ? [] : name)).slice(0, MAX_SAVED_NAMES);
+}
 
 /** Returns the parts of a change in which a running peer hands its addresses over to the peers `others`, and leaves. */
 export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) => {
@@ -78,13 +86,15 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     /** Returns the saved state about the peer, which can't be read after its reset. */
     saveState: (context: CheckContext): SavedState => {
       const { report } = lookUpHost(context, id);
+      const starters = runningStarters(context, id);
       return {
+        ...(starters.length > 0 && removalState.write({ starters })),
         ...changeState.write({ confirmWord: confirmationName(context, id) }),
         ...removalState.write({
           peerName: report?.name ?? null,
           ownedRanges: report === null ? [] : formatOwnedRanges(report, report.name),
           containers: attachedContainers(context, id)
-            .slice(0, MAX_SAVED_CONTAINERS)
+            .slice(0, MAX_SAVED_NAMES)
             .map(({ name }) => name),
         }),
         ...captureConnectTargets(context, id, others),

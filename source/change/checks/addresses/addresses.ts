@@ -1,8 +1,9 @@
 import { hostsWithVerb, listHosts, namesWithVerb } from '../../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
 import { findOldNames, type OldName } from '../../../cluster/identity/old-names.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { quote } from '../../../remote/quote.ts';
 import {
   countOwnedAddresses,
   hasFault,
@@ -10,7 +11,7 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../../weave/peer-report.ts';
-import { changeState } from '../../saved-state.ts';
+import { changeState, removalState } from '../../saved-state.ts';
 import {
   type Check,
   type CheckContext,
@@ -179,8 +180,12 @@ export const incompleteHandoverIssue = (
 
 /** Says what to do if a peer still owns addresses after its reset. */
 function adviseOnLostHandover(context: CheckContext, id: HostAddress): Message {
-  if (lookUpHost(context, id).report !== null)
-    return ' Weave there still answers: see its log, then try again.';
+  if (lookUpHost(context, id).report !== null) {
+    const { starters = [] } = removalState.read(context.saved);
+    if (starters.length === 0) return ' Weave there still answers: see its log, then try again.';
+    const stop = shellRef(['systemctl', 'stop', ...starters].map(quote).join(' '));
+    return msg` Weave there still answers, and ${starters.join(' ')} may have started it again. Run ${stop} there, then try again.`;
+  }
   const { leftOutHosts = [] } = changeState.read(context.saved);
   if (leftOutHosts.length === 0)
     return msg` If this step fails, give the change up, and reclaim them: ${consoleCommand('remove-dead', hostRef(id))}.`;
