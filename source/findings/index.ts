@@ -34,7 +34,7 @@ import {
   type RawFinding,
   SUGGEST_SYNC,
 } from './finding.ts';
-import { withoutDecidingSync } from './membership/both-ways.ts';
+import { withAddByHandHint, withoutDecidingSync } from './membership/both-ways.ts';
 import { withRemovalAdvice } from './membership/unresponsive-peers.ts';
 import { withSymptoms } from './symptoms.ts';
 import {
@@ -174,7 +174,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     return why === null ? { fix: suggestedChange } : { blocked: renderForView(view, why), blockReason: why };
   };
   return findings
-    .map((finding) => withoutDecidingSync(view, finding))
+    .map((finding) => withAddByHandHint(view, withoutDecidingSync(view, finding)))
     .sort((a, b) => SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity])
     .map(({ culprits: _, subject, ...finding }) => ({
       ...finding,

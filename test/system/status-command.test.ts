@@ -153,6 +153,7 @@ it('takes a host that another console is adding for no unknown peer', async ({ o
   expect(await status()).toMatch(/^demo-healthy: change in progress, add.*; healthy/);
   screen.kill();
   await expect.poll(status).toContain('Unknown peer: h3');
+  expect(await status()).toMatch(/^demo-healthy: unfinished change, add/);
 });
 
 it.each([

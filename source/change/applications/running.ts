@@ -31,6 +31,15 @@ export function containerStatesOn(
   return containers?.known ? containers.value : undefined;
 }
 
+/** Returns the names of the running containers on a host whose units stop with weave. */
+export function containersStoppingWithWeave(context: CheckContext, id: HostAddress): readonly string[] {
+  const facts = applicationsOn(context, id);
+  const stopping = facts ? findDependents(facts).stopping.map(({ name }) => name) : [];
+  return (containerStatesOn(context, id) ?? []).flatMap(({ status, unit, name }) =>
+    status === 'running' && unit !== null && stopping.includes(unit) ? name : [],
+  );
+}
+
 /** Returns the time by the host's clock at which it was read. */
 export function readingTime(context: CheckContext, id: HostAddress): number {
   const clock = lookUpHost(context, id).facts?.clock;

@@ -5,6 +5,7 @@ import { batchCandidates } from '../engine/batch.ts';
 import type { Run } from '../engine/run.ts';
 import { unreadGroupHosts } from '../engine/step-readings.ts';
 import { currentTask } from '../engine/tasks.ts';
+import { beginsJob } from '../steps/job.ts';
 import { hostsToRead } from '../steps/reads.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { type DraftPanel, indentedLine, leaveAction, line, panel } from './panel.ts';
@@ -20,6 +21,7 @@ function checkingText(run: Run, step: Step): Message {
   if (run.at === 0) return 'Checking all hosts once more before the first step.';
   if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
   const title = currentTask(run)?.title ?? step.title;
+  if (step.job && !beginsJob(step)) return msg`Checking what the host has done: ${lowerFirst(title)}`;
   return msg`Checking before the next step: ${lowerFirst(title)}`;
 }
 

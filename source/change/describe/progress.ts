@@ -218,7 +218,8 @@ export const verifyingPanel = (
   const head = verifyingHeadline(run, step, Boolean(progress));
 
   const statusLines = [...checkStatusLines(run, phase.checks, '◐')];
-  if (phase.heldSince !== null) statusLines.push(stabilityLine(run, step, now - phase.heldSince));
+  if (phase.heldSince !== null && stableTime(step, run.context) > 0)
+    statusLines.push(stabilityLine(run, step, now - phase.heldSince));
   for (const text of progress?.waitsFor ?? []) statusLines.push(indentedLine(text));
   if (statusLines.length > 0) statusLines.push(line(''));
 

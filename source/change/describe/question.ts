@@ -20,7 +20,13 @@ import {
   rollbackAction,
   skipAction,
 } from './panel.ts';
-import { describeLostNewHosts, describeOutage, describeUnfinishedStop, isIrreversible } from './risks.ts';
+import {
+  describeLostNewHosts,
+  describeOutage,
+  describeStoppedContainers,
+  describeUnfinishedStop,
+  isIrreversible,
+} from './risks.ts';
 import { renderForRun, withFullNames } from './titles.ts';
 
 // Builds the question that the operator answers before a step runs, such as "Stop weave on h1?": the panel with its
@@ -164,9 +170,12 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
       ...fallbackReasonLines(run, asked),
       ...effectLines(run, asked),
       indentedLine(groupReason || step.why),
-      ...[outage, describeUnfinishedStop(asked), describeLostNewHosts(run)].flatMap((risk) =>
-        risk ? indentedLine(risk, 'warning', '▲ ') : [],
-      ),
+      ...[
+        outage,
+        describeStoppedContainers(run.context, asked),
+        describeUnfinishedStop(asked),
+        describeLostNewHosts(run),
+      ].flatMap((risk) => (risk ? indentedLine(risk, 'warning', '▲ ') : [])),
     ],
     answerActions(run, step, phase, outage),
     needsTypedWord ? [] : undoLines(run, asked),

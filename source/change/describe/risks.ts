@@ -1,8 +1,9 @@
-import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts, listNames, plural } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { containersStoppingWithWeave } from '../applications/running.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
@@ -112,6 +113,17 @@ export const describeOutage = (
   });
   return losses.length === 0 ? null : joinMessages(losses);
 };
+
+/** Says which containers a restart doesn't only cut off, but stops with their units. Null if there are none. */
+export function describeStoppedContainers(context: Run['context'], steps: readonly Step[]): Message | null {
+  if (context === null) return null;
+  const hosts = withEffect(steps, 'stops', 'restarts').flatMap((step) => receivingHosts(step, context));
+  const names = [...new Set(hosts)].flatMap((id) => containersStoppingWithWeave(context, id));
+  if (names.length === 0) return null;
+  return names.length === 1
+    ? `${names[0]} also stops with its unit, and is away until that has started it again.`
+    : msg`${listNames(names)} also stop with their units, and are away until these have started them again.`;
+}
 
 /** Says where these steps leave weave stopped, so that its return depends on a console. Null if they do so nowhere. */
 export const describeUnfinishedStop = (steps: readonly Step[]): Message | null => {

@@ -55,7 +55,7 @@ export const mergeUndos = (done: readonly (Undo & { readonly on: HostAddress })[
   const work = done.filter(({ kind }) => kind !== 'none');
   const shown = work.length > 0 ? work : done;
   // Texts that differ only in their host form a group.
-  const groups = groupsBy(shown, ({ on, text }) => messageKey(replaceHost(text, on, hostRef(''))));
+  const groups = groupsBy(shown, ({ on, text }) => messageKey(text, on));
   return groups.toReversed().map((group) => {
     const [first] = group;
     const hosts = new Set(group.map(({ on }) => on));

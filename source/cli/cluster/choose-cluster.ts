@@ -13,7 +13,7 @@ import { findHostsNamed } from '../find/find-host.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts';
 import { configuredEntries, typedOptions, withNamedTarget } from './cluster-argument.ts';
-import { connect, newSharedAnswers, printWaitNotice } from './connect.ts';
+import { connect, newSharedAnswers, withWaitClock } from './connect.ts';
 
 // Turns a command line into the `Cluster` that the command works on. `chooseCluster` and `loadCluster` find it in the
 // config or by `--peers`. For a change such as adding a peer, `clusterForChange` then adjusts its list of hosts.
@@ -136,8 +136,8 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
 
 /** Returns the cluster once the ssh_config of all hosts is read. `late` lists the hosts that are still being read. */
 const waitForSshConfig = async (cluster: Cluster): Promise<Cluster> => {
-  if (cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
-  return { ...cluster, inventory: await cluster.whole(), late: [] };
+  const inventory = await withWaitClock('Reading ssh_config', cluster.whole());
+  return { ...cluster, inventory, late: [] };
 };
 
 /** Asks the cluster's host for its peers over SSH. Only a cluster that was named by a single host has `discover`. */

@@ -83,11 +83,12 @@ export const earlyStatusLines = (view: ClusterView): readonly string[] => {
   ];
 };
 
-/** Returns the health of the cluster. A running change comes first, since it explains much of the rest. */
+/** Returns the health of the cluster. A running or unfinished change comes first, since it explains much of the rest. */
 const headline = (view: ClusterView, lock: LockView): string => {
   const health = describeHealth(view, lockDocument(lock).state).text;
-  if (lock.kind !== 'held' || lock.record === null) return health;
-  return `change in progress, ${describeLockedChange(lock.record, viewNames(view).host)}; ${health}`;
+  if ((lock.kind !== 'held' && lock.kind !== 'left-behind') || lock.record === null) return health;
+  const change = lock.kind === 'held' ? 'change in progress' : 'unfinished change';
+  return `${change}, ${describeLockedChange(lock.record, viewNames(view).host)}; ${health}`;
 };
 
 const peerRows = (view: ClusterView): readonly (readonly string[])[] => [

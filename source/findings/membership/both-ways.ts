@@ -3,12 +3,13 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
-import { fixedPeers, undecidedMembers, undecidedPeers } from '../../cluster/members/queries.ts';
+import { fixedPeers, outsidersIn, undecidedMembers, undecidedPeers } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { hostsInState } from '../../cluster/rules/rule.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
+import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -75,6 +76,18 @@ function adviseOnOtherPeers(view: ClusterView, undecided: readonly HostAddress[]
     .filter((id) => isDecided(id) && listingPeers(view, id).lacking.some(isDecided) && hasJoined(view, id));
   if (unlisted.length === 0) return '';
   return msg` To list only ${listHosts(unlisted)} on all peers: ${consoleCommand('add', ...unlisted.map(hostRef))}.`;
+}
+
+/** Says that a removed host which some PEERS list may also be on its way back in: an add by hand begins with these files. */
+export function withAddByHandHint<Found extends RawFinding>(view: ClusterView, finding: Found): Found {
+  if (finding.setting !== peerListRule.subject || finding.isEffect) return finding;
+  const listed = outsidersIn(view, 'removed').flatMap((host) => {
+    const { address } = host.peer;
+    return isReset(currentHost(host)) && listingPeers(view, address).listing.length > 0 ? address : [];
+  });
+  if (listed.length === 0) return finding;
+  const hint = msg`If somebody is adding ${listHosts(listed)} again by hand, let them finish instead.`;
+  return { ...finding, remedy: msg`${finding.remedy} ${hint}` };
 }
 
 /** Turns the advice to sync into a choice, while a sync would also decide whether some host is in or out. */

@@ -68,9 +68,9 @@ const clusterFields = memoize((view: ClusterView): readonly Field[] => [
   ['containers', describeContainers(view)],
 ]);
 
-/** Returns the field with the last change that was made from this machine; none while a change is open. */
+/** Returns the field with the last change that was made from this machine; none while any change runs. */
 function lastChangeField(context: ScreenContext): readonly Field[] {
-  if (isChangeOpen(context.change)) return [];
+  if (isChangeOpen(context.change) || context.lock.view?.kind === 'held') return [];
   const last = changeRecords(context)
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
     .at(-1);

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { currentDowntimes } from '../../../source/change/applications/downtimes.ts';
 import { type CheckContext, resultTexts, runChecks } from '../../../source/change/checks/check.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
+import { describeStoppedContainers } from '../../../source/change/describe/risks.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../source/change/review/plan-differences.ts';
@@ -234,6 +235,27 @@ describe('the plan', () => {
   ])("doesn't warn of %s", (_, change, lines) =>
     expect(page(change, lines)).not.toContain('would be started again'),
   );
+
+  it('is remembered by a removal, whose failure then names the unit that has started weave again', () => {
+    const context = contextAt(0, shop('Restart=always'));
+    const saved = plannedState(remove, context);
+    const results = runChecks(stepOf(remove, 'reset').postconditions, { ...context, saved });
+    expect(results.map(({ because }) => textOf(because)).join()).toContain(
+      'shop.service may have started it again. Run systemctl stop shop.service there',
+    );
+  });
+
+  it.each<[string, string, string | null]>([
+    [
+      'stops with its unit',
+      'shop.service',
+      'db also stops with its unit, and is away until that has started it again.',
+    ],
+    ['has no unit', '-', null],
+  ])('tells the question of a restart whether a container %s', (_, owner, text) => {
+    const context = contextAt(0, [...shop(), state('db', { owner })]);
+    expect(describeStoppedContainers(context, restart.steps(plannedState(restart, context)))).toBe(text);
+  });
 
   it.each([restart, maintain, remove])(
     'of $kind stays valid if units have come since its review',

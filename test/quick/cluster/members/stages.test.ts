@@ -405,6 +405,12 @@ it.each<readonly [string, string, Site]>([
   expect(said(buildView('c', given, { now: 1000 }))[0]).toBe(`PEERS differs on c d: ${advice}`);
 });
 
+it('the advised sync allows for an add by hand, if some PEERS list a removed host that is clean', () => {
+  expect(said(viewOf({ weave: 'reset', listedOn: 'a', changes: [removed] }))).toContain(
+    'PEERS differs on a: Sync the config from b. If somebody is adding d again by hand, let them finish instead.',
+  );
+});
+
 describe('after work by hand', () => {
   const removedAsDead = { weave: 'linked', isMarked: true, owns: true, changes: [removed] } as const;
   const problemsOf = (site: Site) =>
