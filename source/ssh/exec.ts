@@ -220,7 +220,8 @@ export const createExec = (
   };
 
   const retry = ({ isManual }: RetryOptions = {}) => {
-    if (isManual) {
+    // Where a password works, a try without one would only be another failed login.
+    if (isManual && !sudo.hasPassword()) {
       rights.retry();
       sudo.retry();
     }

@@ -18,6 +18,8 @@ type SudoAccess = Secret | 'free' | ConnectionProblem;
 interface Sudo {
   /** Returns how to become root. Never waits for the user: while the question is open, it returns that as a problem. */
   access(): Promise<SudoAccess>;
+  /** Whether sudo has accepted a password. */
+  hasPassword(): boolean;
   /** Forgets a password that sudo no longer accepts. */
   refused(secret: Secret): void;
   /** Forgets a failure, such as a cancelled question, so that `access` tries again. */
@@ -107,6 +109,7 @@ export const createSudo = (parts: Parts): Sudo => {
       answer ??= explainAccountError(stderr) ? accountProblem(where, stderr) : askPerson();
       return answer;
     },
+    hasPassword: () => answer instanceof Secret,
     refused: (secret) => {
       if (answer !== secret) return;
       passwords.refused(where, secret);

@@ -179,6 +179,16 @@ it.each([
   expect([await read('three'), asked.length]).toMatchObject([{ code: 0, stdout: 'three' }, mayAsk ? 1 : 0]);
 });
 
+it('does not try without a password on request, once it has one that works', async () => {
+  const { read, questions } = connect(['pass word'], server.port, 'passwordless');
+  questions.allowSudo();
+  await read('one');
+  await questions.answered();
+  fleet.retryNow(undefined, { isManual: true });
+  await read('', { privileged: false, usesSudo: 'tries' });
+  expect(sudoLog().filter((line) => line.startsWith('-n'))).toEqual(['-n true']);
+});
+
 it('never tries again by itself where sudo has never worked', async () => {
   const { read, passMinutes } = connect([], server.port, 'passwordless');
   await read('one');
