@@ -84,5 +84,7 @@ export const makeChange = async (site: Site, request: readonly string[], effects
   await waitForCluster(site.runningPeers);
   const empty = site.runningPeers.filter((host) => site.workload.on(host).length === 0);
   await onAll(empty, (host) => site.workload.start(host, `app${host.number}`));
+  if (adds && site.workload.applications.length > 0)
+    await site.workload.start(adds, `shop${adds.number}`, { by: 'unit' });
   await expectContainersTalk(site);
 };
