@@ -30,7 +30,6 @@
 #              dns-entry OWNER ADDRESS NAME              for a change: every name of this peer, and `host-name ID NAME`
 #              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
 #              exposed-names NAME,...
-#              bridge-unfiltered yes                     with `exposed`: iptables sees no bridged packets
 #              unlisted-names yes, odd-dns-entry yes     some name is in no NAME,... list, or in no dns-entry
 #              new-containers ID...                      the attached ones that have started within a minute
 #              unallocated-containers ID...              those of them with an address that weave has not allocated for
@@ -167,11 +166,7 @@ END {
   if (begun["names"] && !known["names"]) print "! names failed curl"
   if (known["allocated"]) ask_about_foreign_names()
   if (begun["host-names"] && known["names"]) print_dns_entries()
-  if ("weave:expose" in allocated) {
-    print "= exposed", allocated["weave:expose"]
-    getline is_bridge_filtered < (proc "/sys/net/bridge/bridge-nf-call-iptables")
-    if (is_bridge_filtered != 1) print "= bridge-unfiltered yes"
-  }
+  if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
   if (known["macs"]) print "= macs-known yes"
   for (id in macs) if (id in name_of) print "= container-mac", name_of[id], macs[id]
   # The counts and lists that were collected above.
