@@ -17,7 +17,7 @@ export type SudoRights =
   | Refusal
   | { readonly kind: 'unknown'; readonly outcome: Outcome };
 
-/** Longer than the 15 minutes for which pam_faillock counts a failure by default. It doubles with each refusal. */
+/** Longer than the 15 minutes for which pam_faillock counts a failure by default. It doubles each time that it has passed. */
 const FIRST_PAUSE: Millis = 16 * 60_000;
 
 /** The release of sudo, on Ubuntu 22.04, for which every `sudo -n` that needs a password is a failed login. */
@@ -50,7 +50,6 @@ export function createSudoRights({ run, clock, expectsPassword }: Parts) {
     else if (refusedUntil === null) {
       rights = Promise.resolve(failure);
       refusedUntil = hasRunShell ? clock.now() + pause : Number.POSITIVE_INFINITY;
-      if (hasRunShell) pause *= 2;
     }
     return failure;
   };
@@ -72,7 +71,10 @@ export function createSudoRights({ run, clock, expectsPassword }: Parts) {
 
   return {
     get: (): Promise<SudoRights> => {
-      if (refusedUntil !== null && clock.now() >= refusedUntil) forget();
+      if (refusedUntil !== null && clock.now() >= refusedUntil) {
+        forget();
+        pause *= 2;
+      }
       rights ??= ask();
       return rights;
     },
