@@ -14,15 +14,11 @@ type Refused = HostKeyFault & { readonly id: HostAddress };
 export const hostKeyFault = ({ poll }: HostState): HostKeyFault | undefined =>
   poll?.kind === 'silent' ? poll.why.hostKey : undefined;
 
-/** The most fingerprints that a finding lists. The page of each peer has its own. */
+/** The most hosts whose fingerprints and commands a finding lists. */
 const MAX_SHOWN = 3;
 
 const describeShown = (refused: readonly Refused[]): Message =>
-  joinMessages(
-    refused
-      .slice(0, MAX_SHOWN)
-      .map(({ id, evidence }) => msg`${hostRef(id)} showed ${clean(evidence, 1000)}`),
-  );
+  joinMessages(refused.map(({ id, evidence }) => msg`${hostRef(id)} showed ${clean(evidence, 1000)}`));
 
 const compareThen = (next: string, refused: readonly Refused[]): Message => {
   const commands = refused.flatMap((one) => one.commands);
@@ -52,21 +48,26 @@ const TEXTS = {
   },
 } as const satisfies Record<HostKeyFault['is'], unknown>;
 
-/** Reports those of these hosts whose key was refused, with one finding for each reason. */
-export const reportHostKeys = (hosts: readonly { readonly id: HostAddress; readonly host: HostState }[]) => {
+/** Reports those of these hosts whose key was refused, with one finding for each reason. `afterwards` ends its advice. */
+export const reportHostKeys = (
+  hosts: readonly { readonly id: HostAddress; readonly host: HostState }[],
+  afterwards: Message = '',
+) => {
   const all = hosts.flatMap(({ id, host }) => {
     const fault = hostKeyFault(host);
     return fault ? { ...fault, id } : [];
   });
   return [...Map.groupBy(all, ({ is }) => is)].flatMap(([reason, refused]) => {
     const { is, because, remedy } = TEXTS[reason];
+    const shown = refused.slice(0, MAX_SHOWN);
+    const more = refused.length > MAX_SHOWN ? ' The other hosts are shown once these are done.' : '';
     const [keys, verb] = refused.length === 1 ? ['key', is[0]] : ['keys', is[1]];
     return findingAbout(refused, {
       id: 'unseen',
       subject: [`${reason}-key`, ...refused.map(({ id }) => id)],
       title: msg`The host ${keys} of ${listHosts(refused)} ${verb}`,
-      because: msg`${describeShown(refused)} ${because}`,
-      remedy: remedy(refused),
+      because: msg`${describeShown(shown)} ${because}${more}`,
+      remedy: msg`${remedy(shown)}${afterwards}`,
     });
   });
 };

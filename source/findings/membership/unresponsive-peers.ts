@@ -6,7 +6,7 @@ import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
-import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
+import { type ConnectionProblemKind, PRINT_HOST_KEYS } from '../../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -39,7 +39,7 @@ const MAX_ERROR_LENGTH = 1000;
 const WEAVE_STOPPED = 'tcp-refused';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
-  'host-key': 'Compare its host key with the host itself before you accept it.',
+  'host-key': `Compare the fingerprint with what ${PRINT_HOST_KEYS} prints on that host, before you accept its key.`,
   auth: 'Check "user" and "identity" in the config, and authorized_keys on the host.',
   dns: 'Check "host" in the config, and that the name resolves on this machine.',
   refused: 'Check "host" and "port" in the config, and that sshd runs there.',
@@ -248,7 +248,7 @@ export const reportSilentPeers = (context: FindingContext) => {
   const silent = maybeUp.filter(({ host }) => !hostKeyFault(host)).map(({ id }) => id);
   return [
     ...reportUnseen(down, msg`${hostsWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
-    ...reportHostKeys(maybeUp),
+    ...reportHostKeys(maybeUp, adviseOnLostJumpPeer(maybeUp)),
     ...reportUnseen(silent, msg`No answer from ${listHosts(silent)}`),
     ...reportUnseen(waiting, msg`Still logging in to ${listHosts(waiting)}`, {
       subject: ['login', ...waiting],
