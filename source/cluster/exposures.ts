@@ -1,4 +1,4 @@
-import { formatIpv4, ipv4Range, rangesOverlap, withoutPrefix } from '../host/address.ts';
+import { formatIpv4, ipv4Range, isSameRange, rangesOverlap, withoutPrefix } from '../host/address.ts';
 import { type AddressHolder, addressHolders } from './address-holders.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { currentContainers, type ExposedAddress, listExposed } from './containers.ts';
@@ -12,8 +12,8 @@ type Peers = Pick<ClusterView, 'peers'>;
 export type NarrowExposure = ExposedAddress & {
   /** The subnet of those containers, such as `10.32.0.0/12`. */
   readonly wider: string;
-  /** Whether it cuts containers off, once there are some on both sides. */
-  readonly isMasqueraded: boolean;
+  /** What keeps it from cutting containers off for now, if anything does. */
+  readonly sparedBy: 'no-masquerade' | 'unfiltered-bridge' | null;
   /** The containers in the exposed part, and those in the rest of their subnet. */
   readonly inside: readonly AddressHolder[];
   readonly outside: readonly AddressHolder[];
@@ -36,7 +36,7 @@ const containersOfHost = ({ peers }: Peers, { host }: ExposedAddress) => {
 
 /** Returns how an exposed address is too narrow; null if it isn't, or if its host exposes the whole subnet, too. */
 export function narrowExposure(view: Peers, exposed: ExposedAddress): NarrowExposure | null {
-  const { bridgeAddresses = [], isBridgeUnfiltered } = containersOfHost(view, exposed) ?? {};
+  const { bridgeAddresses = [], isBridgeUnfiltered, masqueraded } = containersOfHost(view, exposed) ?? {};
   const isRouted = (cidr: string) =>
     bridgeAddresses.some((own) => !isWider(cidr, own) && rangesOverlap(own, cidr));
   const around = [...addressHolders(view).values()]
@@ -45,10 +45,13 @@ export function narrowExposure(view: Peers, exposed: ExposedAddress): NarrowExpo
   const [first] = around;
   if (first === undefined) return null;
   const isInside = ({ ip }: AddressHolder) => rangesOverlap(ip, exposed.cidr);
+  // Masquerading is the default, so it is assumed if the rules are not known.
+  const isPlain = masqueraded?.every((subnet) => !isSameRange(subnet, exposed.cidr));
+  const sparedByRules = isPlain ? 'no-masquerade' : null;
   return {
     ...exposed,
     wider: subnetOf(first.cidr),
-    isMasqueraded: !isBridgeUnfiltered,
+    sparedBy: isBridgeUnfiltered ? 'unfiltered-bridge' : sparedByRules,
     inside: around.filter(isInside),
     outside: around.filter((holder) => !isInside(holder)),
   };
@@ -59,13 +62,8 @@ export const narrowExposures = (view: Peers): readonly NarrowExposure[] =>
   listExposed(view).flatMap((exposed) => (exposed.isLost ? [] : (narrowExposure(view, exposed) ?? [])));
 
 /** Returns the containers in the exposed part that can't talk to some in the rest: one of the two is on its host. */
-export const cutOffBy = ({
-  host,
-  inside,
-  outside,
-  isMasqueraded,
-}: NarrowExposure): readonly AddressHolder[] =>
-  inside.filter((one) => isMasqueraded && outside.some((other) => [one.host, other.host].includes(host)));
+export const cutOffBy = ({ host, inside, outside, sparedBy }: NarrowExposure): readonly AddressHolder[] =>
+  inside.filter((one) => !sparedBy && outside.some((other) => [one.host, other.host].includes(host)));
 
 /** Finds the narrow address that cuts the containers with these two addresses apart. */
 export const findExposureBetween = (view: Peers, ips: readonly string[]): NarrowExposure | undefined =>

@@ -93,7 +93,7 @@ export type HostContainers = {
   readonly dnsEntries?: readonly DnsEntry[];
   /** Set if weaveDNS also has names that `dnsEntries` can't hold, such as one with a blank. */
   readonly hasOddNames?: true;
-  /** The subnets for which weave masquerades. It is read with `dnsEntries`, if the host has an exposed address. */
+  /** The subnets for which weave masquerades. It is read if the host has an exposed address. */
   readonly masqueraded?: readonly string[];
   /** The addresses that weave keeps for the host itself, after `weave expose`, and their names. */
   readonly exposed?: readonly string[];

@@ -117,7 +117,9 @@ export const describeOutage = (
 /** Says which containers a restart doesn't only cut off, but stops with their units. Null if there are none. */
 export function describeStoppedContainers(context: Run['context'], steps: readonly Step[]): Message | null {
   if (context === null) return null;
-  const hosts = withEffect(steps, 'stops', 'restarts').flatMap((step) => receivingHosts(step, context));
+  const hosts = withEffect(steps, 'stops', 'restarts')
+    .filter(({ staysStopped }) => !staysStopped)
+    .flatMap((step) => receivingHosts(step, context));
   const names = [...new Set(hosts)].flatMap((id) => containersStoppingWithWeave(context, id));
   if (names.length === 0) return null;
   return names.length === 1

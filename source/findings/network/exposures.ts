@@ -12,10 +12,15 @@ import {
   subnetOf,
   widened,
 } from '../../cluster/exposures.ts';
+import { quote } from '../../remote/quote.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
 // Findings about the addresses that hosts take for themselves by `weave expose`. The connection test shares the
 // `describe…` functions.
+
+/** `weave hide` also deletes the host's name. */
+const exposeCommand = ({ dnsNames: [name] }: ExposedAddress, cidr: string): string =>
+  ['weave', 'expose', cidr, ...(name ? ['-h', name] : [])].map(quote).join(' ');
 
 /** Says that a host has lost an address of `weave expose`, and how it gets it back. */
 export const describeLostExposure = (view: ClusterView, lost: ExposedAddress) => {
@@ -41,7 +46,7 @@ export const describeLostExposure = (view: ClusterView, lost: ExposedAddress) =>
     ...loss,
     ...repairOn([host], {
       advice: msg`To get it back, run on ${hostRef(host)}, and add that to what runs at boot:`,
-      commands: [`weave expose ${narrow ? widened(narrow) : cidr}`],
+      commands: [exposeCommand(lost, narrow ? widened(narrow) : cidr)],
       afterwards: orRelease ?? undefined,
     }),
   };
@@ -60,12 +65,16 @@ export const reportLostExposures = (context: FindingContext) =>
       }),
     );
 
+const LATER_HARM = {
+  'no-container': 'That will cut off a container that gets an address in this part.',
+  'no-masquerade': 'Masquerading is off there now, but the next start of weave turns it on.',
+  'unfiltered-bridge': 'That will cut containers off once the host filters bridged packets (br_netfilter).',
+} as const;
+
 function describeHarm(narrow: NarrowExposure): string {
   const names = cutOffBy(narrow).flatMap(({ container }) => container?.name ?? []);
   if (names.length > 0) return `That cuts ${listNames(names)} off from containers in the rest of the subnet.`;
-  return narrow.isMasqueraded
-    ? 'That will cut off a container that gets an address in this part.'
-    : 'That will cut containers off once the host filters bridged packets (br_netfilter).';
+  return LATER_HARM[narrow.sparedBy ?? 'no-container'];
 }
 
 /** Says that a host exposes only a part of its containers' subnet, and how to end that. */
@@ -78,7 +87,7 @@ export const describeNarrowExposure = (view: ClusterView, narrow: NarrowExposure
       advice: msg`Run on ${hostRef(host)}, and correct what exposes it at boot:`,
       commands: [releaseCommand(view, narrow) ?? `weave hide ${cidr}`],
       afterwards: adviceWithCommands('If the host needs its address, then expose it with the whole subnet:', [
-        `weave expose ${widened(narrow)}`,
+        exposeCommand(narrow, widened(narrow)),
       ]),
     }),
   };

@@ -84,6 +84,12 @@ it.each([
     'info expose-narrow',
   ],
   [
+    'an exposed part of the subnet without masquerading',
+    at('10.32.0.5/12'),
+    containersOf([stock], { ...PART, masqueraded: [] }),
+    'info expose-narrow',
+  ],
+  [
     'an exposed part beside the whole subnet',
     at('10.32.0.5/12'),
     containersOf([stock], { bridgeAddresses: ['10.44.9.1/24', '10.40.0.1/12'] }),
@@ -129,6 +135,11 @@ it.each([
     'is hidden alone, if the host has another one there',
     { ...PART, exposed: ['10.44.9.1/24', '10.44.9.2/28'], bridgeAddresses: ['10.44.9.1/24', '10.44.9.2/28'] },
     'weave hide 10.44.9.1/24',
+  ],
+  [
+    'comes back with its name',
+    { ...PART, bridgeAddresses: [], exposedNames: ['gate.weave.local'] },
+    'weave expose 10.44.9.1/12 -h gate.weave.local',
   ],
   [
     'comes back with the whole subnet, if it is lost',

@@ -205,7 +205,7 @@ it.each([
     peer: { sudo },
   });
   expect(facts).toMatchObject({ user: 'ops', root: false, sudo: works, file: { peers: ['a'] } });
-  expect(log('sudo').some((line) => line.startsWith('-n timeout 4 docker inspect '))).toBe(works === true);
+  expect(log('sudo').some((line) => /^-n timeout \d+ docker inspect /.test(line))).toBe(works === true);
   expect(log('sudo').length > 0).toBe(works !== null);
 });
 

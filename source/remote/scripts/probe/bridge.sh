@@ -131,7 +131,7 @@ list_fallback_details() {
 # container.
 list_container_details() {
   # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
-  case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env $settings "$weave" ps; } ;; esac
+  case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; } ;; esac
   echo '@ policies'
   ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
 }

@@ -92,7 +92,7 @@ emit_ssh_connection() {
   if [ -n "$ends" ]; then emit ssh-connection "$ends"; fi
 }
 
-# Prints what weave/keep-added.sh has saved, and the subnets for which the running weave masquerades.
+# Prints what weave/keep-added.sh has saved.
 emit_added() {
   file=$state_dir/added
   path_exists "$file"
@@ -101,11 +101,6 @@ emit_added() {
   0) if text=$($sudo head -c 4194304 -- "$file"); then emit kept "$text"; else emit_unknown kept unreadable "$file"; fi ;;
   *) emit_unknown kept unreadable "$state_dir" ;;
   esac
-  is_running && contains "$(ip -o -4 addr show)" ': weave ' || return 0
-  # Weave's own iptables has the right backend.
-  rules=$($docker exec "$container" iptables -w -t nat -S WEAVE) || return 0
-  emit masquerades-known yes
-  printf '%s\n' "$rules" | awk '$NF == "MASQUERADE" && $3 == "-s" { print "= masquerades", $4 }'
 }
 
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that

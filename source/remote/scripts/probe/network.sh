@@ -5,9 +5,20 @@
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
 # empty. $slowness multiplies the time limits.
 
+# For a host with an address on weave's bridge: prints the subnets for which the running weave masquerades, and whether
+# bridged packets meet those rules.
+emit_exposure() {
+  read -r is_filtered <"$root/proc/sys/net/bridge/bridge-nf-call-iptables" && [ "$is_filtered" = 1 ] || emit bridge-unfiltered yes
+  # Weave's own iptables has the right backend.
+  is_running && nat_rules=$($docker exec "$container" iptables -w -t nat -S WEAVE) || return 0
+  emit masquerades-known yes
+  printf '%s\n' "$nat_rules" | awk '$NF == "MASQUERADE" && $3 == "-s" { print "= masquerades", $4 }'
+}
+
 # Prints the IPv4 addresses of the host, without their lifetimes, which differ at every reading.
 emit_addresses() {
   lines=$(ip -o -4 addr show) || return
+  if contains "$lines" ': weave '; then emit_exposure; fi
   while [ -n "$lines" ]; do
     line=${lines%%"$nl"*}
     # The lifetimes follow a backslash.

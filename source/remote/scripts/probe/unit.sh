@@ -186,7 +186,9 @@ emit_script_path() {
     /*) weave=$root${launcher#"$root"} ;;
     *)
       if [ -e "$expected" ]; then weave=$expected
-      else weave=$(PATH=$PATH:/opt/bin; command -v weave) || weave=$expected; fi ;;
+      elif ! weave=$(command -v weave); then
+        if [ -x /opt/bin/weave ]; then weave=/opt/bin/weave; else weave=$expected; fi
+      fi ;;
     esac
   fi
   emit script-path "$weave"
