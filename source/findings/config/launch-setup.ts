@@ -219,7 +219,7 @@ const reportRestartsByDocker = (context: FindingContext) => {
       ...common,
       severity: failed.length > 0 ? 'warning' : 'info',
       title: msg`Docker restarts weave on ${listHosts(unitLacksOption)}`,
-      because: msg`${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.${effect}`,
+      because: msg`${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch. If the unit then fails, no unit that requires it starts.${effect}`,
       remedy: adviceWithCommands(
         'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
         ['systemctl daemon-reload'],
