@@ -128,6 +128,22 @@ it.each([
   expect(knownValue(shortages)?.map(({ of }) => of)).toEqual(expected);
 });
 
+it.each<[string, Texts, boolean]>([
+  [
+    'is on, and ends without a newline, as dash sees it',
+    { 'proc/sys/net/bridge/bridge-nf-call-iptables': '1' },
+    false,
+  ],
+  ['is off', { 'proc/sys/net/bridge/bridge-nf-call-iptables': '0\n' }, true],
+  ['is not loaded', {}, true],
+])('a poll of an exposed host reads its masquerading, and that br_netfilter %s', (_, files, isUnfiltered) => {
+  const ip = `[ "$*" != '-o -4 addr show' ] || echo '7: weave    inet 10.44.9.1/24 scope global weave'`;
+  const nat = 'exec) echo "-A WEAVE -s 10.44.9.0/24 ! -d 10.44.9.0/24 -j MASQUERADE" ;;';
+  const { stdout } = probe({ ip, docker: docker(nat) }, files);
+  expect(stdout).toContain('= masquerades 10.44.9.0/24\n');
+  expect(stdout.includes('= bridge-unfiltered yes')).toBe(isUnfiltered);
+});
+
 describe("Docker's own rules", () => {
   const rules = (filter: string, nat: string) => ({
     'iptables-save': `printf '%s\\n' '*nat' '${nat}' COMMIT '*filter' ':FORWARD ACCEPT [0:0]' '${filter}' COMMIT`,

@@ -8,7 +8,10 @@
 # For a host with an address on weave's bridge: prints the subnets for which the running weave masquerades, and whether
 # bridged packets meet those rules.
 emit_exposure() {
-  read -r is_filtered <"$root/proc/sys/net/bridge/bridge-nf-call-iptables" && [ "$is_filtered" = 1 ] || emit bridge-unfiltered yes
+  # dash reads byte by byte, and the kernel ends such a file after the first, so `read` fails although it has the value.
+  is_filtered=
+  read -r is_filtered <"$root/proc/sys/net/bridge/bridge-nf-call-iptables"
+  [ "$is_filtered" = 1 ] || emit bridge-unfiltered yes
   # Weave's own iptables has the right backend.
   is_running && nat_rules=$($docker exec "$container" iptables -w -t nat -S WEAVE) || return 0
   emit masquerades-known yes
