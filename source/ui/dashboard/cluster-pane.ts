@@ -12,7 +12,7 @@ import { describeLastTest } from '../../cluster/traffic/describe-last-test.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import { type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';
-import { changeRecords, isChangeOpen, type ScreenContext } from '../screen-context.ts';
+import { changeRecords, isChangeOpen, isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import { type Field, fieldLines } from '../screens/peer.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { type Line, span } from '../text/spans.ts';
@@ -70,7 +70,8 @@ const clusterFields = memoize((view: ClusterView): readonly Field[] => [
 
 /** Returns the field with the last change that was made from this machine; none while any change runs. */
 function lastChangeField(context: ScreenContext): readonly Field[] {
-  if (isChangeOpen(context.change) || context.lock.view?.kind === 'held') return [];
+  const runsElsewhere = context.lock.view?.kind === 'held' && !isReleasingOwnLock(context);
+  if (isChangeOpen(context.change) || runsElsewhere) return [];
   const last = changeRecords(context)
     .toSorted((a, b) => a.endedAt.localeCompare(b.endedAt))
     .at(-1);
