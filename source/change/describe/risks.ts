@@ -123,8 +123,8 @@ export function describeStoppedContainers(context: Run['context'], steps: readon
   const names = [...new Set(hosts)].flatMap((id) => containersStoppingWithWeave(context, id));
   if (names.length === 0) return null;
   return names.length === 1
-    ? `${names[0]} also stops with its unit, and is away until that has started it again.`
-    : msg`${listNames(names)} also stop with their units, and are away until these have started them again.`;
+    ? `${names[0]} also stops with its unit, and stays down until the unit is started again.`
+    : msg`${listNames(names)} also stop with their units, and stay down until the units are started again.`;
 }
 
 /** Says where these steps leave weave stopped, so that its return depends on a console. Null if they do so nowhere. */

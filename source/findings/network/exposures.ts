@@ -18,9 +18,11 @@ import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from 
 // Findings about the addresses that hosts take for themselves by `weave expose`. The connection test shares the
 // `describe…` functions.
 
-/** `weave hide` also deletes the host's name. */
-const exposeCommand = ({ dnsNames: [name] }: ExposedAddress, cidr: string): string =>
-  ['weave', 'expose', cidr, ...(name ? ['-h', name] : [])].map(quote).join(' ');
+/** `weave hide` also deletes the host's name. Of several addresses, it is not known which one had it. */
+function exposeCommand(view: ClusterView, { host, dnsNames: [name] }: ExposedAddress, cidr: string): string {
+  const isOnlyAddress = listExposed(view).filter((one) => one.host === host).length === 1;
+  return ['weave', 'expose', cidr, ...(name && isOnlyAddress ? ['-h', name] : [])].map(quote).join(' ');
+}
 
 /** Says that a host has lost an address of `weave expose`, and how it gets it back. */
 export const describeLostExposure = (view: ClusterView, lost: ExposedAddress) => {
@@ -46,7 +48,7 @@ export const describeLostExposure = (view: ClusterView, lost: ExposedAddress) =>
     ...loss,
     ...repairOn([host], {
       advice: msg`To get it back, run on ${hostRef(host)}, and add that to what runs at boot:`,
-      commands: [exposeCommand(lost, narrow ? widened(narrow) : cidr)],
+      commands: [exposeCommand(view, lost, narrow ? widened(narrow) : cidr)],
       afterwards: orRelease ?? undefined,
     }),
   };
@@ -87,7 +89,7 @@ export const describeNarrowExposure = (view: ClusterView, narrow: NarrowExposure
       advice: msg`Run on ${hostRef(host)}, and correct what exposes it at boot:`,
       commands: [releaseCommand(view, narrow) ?? `weave hide ${cidr}`],
       afterwards: adviceWithCommands('If the host needs its address, then expose it with the whole subnet:', [
-        exposeCommand(narrow, widened(narrow)),
+        exposeCommand(view, narrow, widened(narrow)),
       ]),
     }),
   };

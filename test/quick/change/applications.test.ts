@@ -249,7 +249,7 @@ describe('the plan', () => {
     [
       'stops with its unit',
       'shop.service',
-      'db also stops with its unit, and is away until that has started it again.',
+      'db also stops with its unit, and stays down until the unit is started again.',
     ],
     ['has no unit', '-', null],
   ])('tells the question of a restart whether a container %s', (_, owner, text) => {

@@ -137,6 +137,15 @@ it.each([
     'weave hide 10.44.9.1/24',
   ],
   [
+    'gets no name that may belong to another address',
+    {
+      exposed: ['10.44.9.1/24', '10.2.0.1/24'],
+      bridgeAddresses: ['10.2.0.1/24'],
+      exposedNames: ['gate.weave.local'],
+    },
+    'weave expose 10.44.9.1/12',
+  ],
+  [
     'comes back with its name',
     { ...PART, bridgeAddresses: [], exposedNames: ['gate.weave.local'] },
     'weave expose 10.44.9.1/12 -h gate.weave.local',
