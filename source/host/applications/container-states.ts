@@ -70,9 +70,10 @@ export const readContainerStates = (fields: ProbeFields): readonly ContainerStat
 /** Reads the last exit of each container among Docker's recent events. */
 export const readContainerExits = (fields: ProbeFields): ReadonlyMap<string, ContainerExit> =>
   new Map(
-    fields.all('container-exit').map((line) => {
-      const [id = '', code, seconds] = line.split(' ');
-      return [id, { code: parseInteger(code), at: (parseInteger(seconds) ?? 0) * 1000 }];
+    fields.all('container-exit').flatMap((line) => {
+      const [id, code, seconds] = line.split(' ');
+      // Without events, the field has one empty line.
+      return id ? [[id, { code: parseInteger(code), at: (parseInteger(seconds) ?? 0) * 1000 }]] : [];
     }),
   );
 

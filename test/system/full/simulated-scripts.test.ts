@@ -108,7 +108,8 @@ const changeTour = async (by: 'script' | 'model') => {
   const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
   const plain = (key: string, value: unknown) => {
     if (LOCAL.includes(key)) return undefined;
-    if (['images', 'stoppedIds'].includes(key) && Array.isArray(value)) return value.toSorted();
+    if (key === 'stoppedIds' && Array.isArray(value)) return value.toSorted();
+    if (key === 'images' && isKnown(value) && Array.isArray(value.value)) return value.value.toSorted();
     // The model has its own digests of the unit's other lines, and of the firewall.
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (key === 'parts' && Array.isArray(value)) return value.map(({ step, end }) => [step, end?.code]);

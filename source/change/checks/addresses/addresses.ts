@@ -3,7 +3,6 @@ import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../b
 import { findOldNames, type OldName } from '../../../cluster/identity/old-names.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { quote } from '../../../remote/quote.ts';
 import {
   countOwnedAddresses,
   hasFault,
@@ -11,6 +10,7 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../../weave/peer-report.ts';
+import { typedSystemctl } from '../../applications/stopped-units.ts';
 import { changeState, removalState } from '../../saved-state.ts';
 import {
   type Check,
@@ -183,7 +183,7 @@ function adviseOnLostHandover(context: CheckContext, id: HostAddress): Message {
   if (lookUpHost(context, id).report !== null) {
     const { starters = [] } = removalState.read(context.saved);
     if (starters.length === 0) return ' Weave there still answers: see its log, then try again.';
-    const stop = shellRef(['systemctl', 'stop', ...starters].map(quote).join(' '));
+    const stop = shellRef(typedSystemctl('stop', ...starters));
     return msg` Weave there still answers, and ${starters.join(' ')} may have started it again. Run ${stop} there, then try again.`;
   }
   const { leftOutHosts = [] } = changeState.read(context.saved);
