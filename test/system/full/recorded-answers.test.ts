@@ -13,7 +13,7 @@ import * as connection from '../../../source/remote/connection.ts';
 import { outcomeInJob, outcomeOfPart } from '../../../source/remote/job.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
-import { additionsFile } from '../../../source/remote/restore.ts';
+import { additionsFile, unitsFile } from '../../../source/remote/restore.ts';
 import { parseStamps } from '../../../source/remote/stamps.ts';
 import { parseDrops } from '../../../source/remote/trace.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
@@ -139,6 +139,7 @@ const helpers: readonly unknown[] = [
   unit.unitText,
   unit.needsOfNewUnit,
   additionsFile,
+  unitsFile,
   weave.isPeerName,
   weave.isWeaveAddress,
   weave.requirePeerName,
@@ -152,6 +153,7 @@ const commandsNotRecordedYet = [
   'installScript',
   'jobCommand',
   'keepingAdditions',
+  'keepingUnits',
   'readLinkLogCommand',
   'readNoticeCommand',
   'readStampsCommand',
