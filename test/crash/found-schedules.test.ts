@@ -335,6 +335,11 @@ it.each([
     'Remove h4: done',
   ],
   [
+    'a removal is resumed after the reset of a host that shares its host name',
+    'seed 736 peers 3 names; 70s remove anna h3; ran:weave-reset#1 mute sender h2 90s; sent:traffic#5 drop-rule h1 200s',
+    'dora comes to summary',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -1,6 +1,7 @@
 import { runningChange } from '../../change/procedures/index.ts';
 import { savedEntry } from '../../change/steps/peer-lists.ts';
 import { addedHosts, allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import type { Identities } from '../../cluster/identity/identities.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { hostPart } from '../../host/address.ts';
 import { currentReport } from '../../host/host-state.ts';
@@ -34,6 +35,23 @@ function findDeadTarget(
   return isOnlyOne ? [leftOver.id, unmatched] : null;
 }
 
+/**
+ * Finds a host by the peer that it was, which also works if only the other console knows it as `recorded`. A host that the
+ * change has reset is no peer any more, and is found by its addresses.
+ */
+function findHostOfRow(
+  { byPeer, hostOnRecord }: Identities,
+  { identities }: LockRecord,
+  recorded: HostAddress,
+): HostAddress | null {
+  const row = identities?.find(({ id }) => id === recorded);
+  if (row === undefined) return null;
+  const { id, kind } = byPeer(row);
+  if (id !== null && kind !== 'guessed') return id;
+  const [host = null, ...others] = new Set(row.addresses.flatMap((address) => hostOnRecord(address) ?? []));
+  return others.length === 0 ? host : null;
+}
+
 /** Returns the hosts, each renamed to the address that the lock record uses for it. */
 export const hostsAsRecorded = (
   hosts: readonly HostConfig[],
@@ -41,13 +59,9 @@ export const hostsAsRecorded = (
   record: LockRecord,
 ): readonly HostConfig[] => {
   const states = allHosts(view);
-  const { hostOf, byPeer } = view.identities;
-  /** Finds a host by the peer that it was, which also works if only the other console knows it by this address. */
-  const hostOfRow = (recorded: HostAddress) => {
-    const row = record.identities?.find(({ id }) => id === recorded);
-    const host = row && byPeer(row);
-    return host && host.kind !== 'guessed' ? host.id : null;
-  };
+  const { hostOf } = view.identities;
+  const hostOfRow = (recorded: HostAddress) => findHostOfRow(view.identities, record, recorded);
+  const hostsOfRows = record.peers.map(hostOfRow);
   const added = addedHosts(runningChange(record.procedure, record.target, record.newHosts));
   // A host that the change adds may be listed in PEERS under another address, which the change has saved.
   const peersEntryOf = (id: HostAddress) =>
@@ -57,7 +71,10 @@ export const hostsAsRecorded = (
   const recordedAddresses = new Map<HostAddress, HostAddress>();
   const configured = hosts.map(({ address }) => address);
   for (const recorded of record.peers.filter((id) => !configured.includes(id))) {
-    const configAddress = hostOfRow(recorded) ?? hostOf(recorded) ?? hostOf(peersEntryOf(recorded));
+    // A namesake must not take the place of a host that the record identifies.
+    const guesses = [hostOf(recorded), hostOf(peersEntryOf(recorded))];
+    const configAddress =
+      hostOfRow(recorded) ?? guesses.find((id) => id !== null && !hostsOfRows.includes(id)) ?? null;
     // A moved host is the same peer, but its login in this config may lead nowhere.
     const hasMoved = findMoves(view).some(({ host }) => host === configAddress);
     const answers = states.some((state) => state.peer.address === configAddress && currentReport(state));

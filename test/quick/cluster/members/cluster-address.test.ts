@@ -260,6 +260,13 @@ describe('a change that is resumed', () => {
   };
   const logins = ['192.168.0.1', '192.168.0.2', '192.168.0.3'];
   const peers = peersOf('two networks');
+  const row = (id: string, name: string, address: string) => ({
+    id,
+    name,
+    nickname: 'db',
+    addresses: [id, address],
+    wall: 0,
+  });
   it.each([
     ['calls the peers by the login addresses of its record', peers, { target: null, peers: logins }, logins],
     ['does not count a new host twice that PEERS lists by now', peers, adding, adding.peers],
@@ -274,6 +281,28 @@ describe('a change that is resumed', () => {
       peers,
       { target: null, peers: [...all(3), '192.168.0.3'] },
       all(3),
+    ],
+    [
+      'finds a host that it has reset by the addresses in its record',
+      peers.with(2, hostState('10.0.0.3', down)),
+      {
+        procedure: 'remove-peer',
+        target: 'gone',
+        peers: [...all(2), 'gone'],
+        identities: [row('gone', 'X', '10.0.0.3')],
+      },
+      [...all(2), 'gone'],
+    ],
+    [
+      'does not take a peer for its namesake that the config lacks',
+      hosts(2, { 1: { hostname: 'db' } }),
+      {
+        procedure: 'remove-peer',
+        target: 'db.west',
+        peers: ['10.0.0.1', 'db.east', 'db.west'],
+        identities: [row('db.east', 'B', '10.0.0.2'), row('db.west', 'X', '10.0.0.3')],
+      },
+      ['10.0.0.1', 'db.east'],
     ],
   ])('%s', (_, states, record, expected) => {
     const view = buildView('prod', states, { now: 1000 });
