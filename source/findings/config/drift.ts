@@ -44,6 +44,7 @@ import {
   SUGGEST_SYNC,
   suggestChange,
 } from '../finding.ts';
+import { halfRemovedPeers } from '../membership/unfinished-changes.ts';
 import { differInPassword } from '../network/broken-links.ts';
 import { lacksFullList } from './launch-setup.ts';
 import { adviseOnLockedOutPeers } from './password-advice.ts';
@@ -233,8 +234,9 @@ const isReportedElsewhere = (
   { alarm, isAboutLists, isMajorityWrong }: Difference,
 ): boolean => {
   if (!isAboutLists) return false;
-  // The finding about such a host offers both ways.
-  if (failsOnlyFor(context, alarm.rule, undecidedMembers(context))) return true;
+  // The finding about such a host offers both ways, or the rest of its removal, which a sync would partly undo.
+  const halfway = [...undecidedMembers(context), ...halfRemovedPeers(context)];
+  if (failsOnlyFor(context, alarm.rule, halfway)) return true;
   // If no host lists all peers, `reportUneditableLists` says so.
   if (lacksFullList(context)) return true;
   // The finding about the files is enough if the lists in use only repeat their mistakes.

@@ -200,12 +200,19 @@ const reportsByEvidence: Partial<Record<Standing['evidence'], Report>> = {
   'no-data': reportUnclear,
 };
 
-/** Reports the peers that are halfway in or out. One that runs with stale data has a finding of its own. */
+/** Returns the peers that no change is working on, and that don't run. One that runs with stale data has a finding of its own. */
+const idlePeers = ({ peers, changing }: FindingContext): readonly Member[] =>
+  peers.filter(({ id, host, seenBy }) => !changing.includes(id) && !runsWeave(host) && seenBy.length === 0);
+
+/** Returns the peers that are reported as half removed. */
+export const halfRemovedPeers = (context: FindingContext): readonly HostAddress[] =>
+  idlePeers(context).flatMap(({ id }) => (stageOf(context, id).stage === 'leaving' ? id : []));
+
+/** Reports the peers that are halfway in or out. */
 const reportHalfChangedPeers = (context: FindingContext): readonly Finding[] =>
-  context.peers.flatMap((peer) => {
-    if (context.changing.includes(peer.id) || runsWeave(peer.host) || peer.seenBy.length > 0) return [];
-    return reportsByEvidence[stageOf(context, peer.id).evidence]?.(context, peer) ?? [];
-  });
+  idlePeers(context).flatMap(
+    (peer) => reportsByEvidence[stageOf(context, peer.id).evidence]?.(context, peer) ?? [],
+  );
 
 /** Whether a host is not as either a finished change or none would have left it. */
 function showsUnfinishedWork(

@@ -4,7 +4,7 @@ import { findingsInWorkOrder } from '../../../source/findings/index.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { offersIn } from '../../simulation/bad-day/advice.ts';
-import { bareHost, known, unitFacts } from '../../support/cluster/host-facts.ts';
+import { bareHost, file, known, unitFacts } from '../../support/cluster/host-facts.ts';
 import { down, hostState, silent, withLook } from '../../support/cluster/host-state.ts';
 import { address, entry, hosts, live, name } from '../../support/cluster/mesh.ts';
 
@@ -67,16 +67,19 @@ describe('a peer that a change has left half done', () => {
     expect(findings[0]?.finish).toEqual({ kind: 'remove-peer', target: address(2) });
   });
 
+  const mark = { name: name(2), address: address(2), nickname: 'c', at: null, run: 'r1' };
+  const marked = { reclaimed: known([{ ...mark, executor: address(0), begun: true }]) };
+
+  it('is not to be listed again by a sync, if its removal has updated only some PEERS', () => {
+    const updated = { ...marked, file: file([address(0), address(1)]) };
+    const survivors = withThirdGone({ 0: updated, 1: marked }, false).slice(0, 2);
+    const view = buildView('c', [...survivors, hostState(address(2), silent())], { now: 1000 });
+    const findings = findingsInWorkOrder(view);
+    expect(findings[0]?.title).toBe('10.0.0.3 is half removed');
+    expect(findings.map(({ suggestedChange }) => suggestedChange?.kind)).not.toContain('align');
+  });
+
   it('is marked as removed, and still in PEERS', () => {
-    const mark = {
-      name: name(2),
-      address: address(2),
-      nickname: 'c',
-      at: null,
-      run: 'r1',
-      executor: address(0),
-    };
-    const marked = { reclaimed: known([{ ...mark, begun: true }]) };
     const survivors = withThirdGone({ 0: marked, 1: marked }, false).slice(0, 2);
     expect(first([...survivors, hostState(address(2), silent())])).toMatchObject({
       title: '10.0.0.3 is half removed',
