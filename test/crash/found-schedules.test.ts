@@ -340,6 +340,11 @@ it.each([
     'dora comes to summary',
   ],
   [
+    'a removal does not expect a host in PEERS that turns out to be removed by hand',
+    'seed 960 peers 3 spares 2 two-networks literal colleague; seen:calm#1+0s hand-add-short h4; seen:calm#4+0s hand-remove-short h3; seen:calm#5+0s die h1',
+    'Remove dead peer h1: done. · The traffic test left out h3.',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -81,10 +81,12 @@ export const peerListWithout = (
   ids: readonly HostAddress[],
   removed: HostAddress,
 ): readonly string[] => {
-  const list = firstPeerList(context, ids);
+  // A removal adds an undecided host to no list, and it may turn out to be no member while the change runs.
+  const settled = ids.filter((id) => !undecidedPeers(context.view).includes(id));
+  const list = firstPeerList(context, settled.length > 0 ? settled : ids);
   const hosts = resolvePeerList(context, list);
   // The list may omit the host that it was read from.
-  const missing = ids.filter((id) => !hosts.includes(id)).map((id) => listEntryFor(context.view, id));
+  const missing = settled.filter((id) => !hosts.includes(id)).map((id) => listEntryFor(context.view, id));
   return [...list.filter((_, index) => hosts[index] !== removed), ...missing];
 };
 
