@@ -19,6 +19,8 @@ export type ConnectionProblemKind = (typeof problemKinds)[number];
 /** Why the key that a host showed was refused. */
 export type HostKeyFault = {
   readonly is: 'changed' | 'unknown' | 'revoked';
+  /** The host that showed the key, as known_hosts names it. */
+  readonly name: string;
   /** The key's fingerprint, and what known_hosts says of it: the rest of a text that begins with `HOST showed`. */
   readonly evidence: string;
   /** What to run on this machine once the key has proved to be right. */
@@ -48,7 +50,7 @@ export type ConnectionProblem = {
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
   /** Set while the question for sudo's password is open. */
   readonly waitsForSudo?: true;
-  /** For a finding about the host's own key. It is never stored. */
+  /** The key of the host, or with `unasked` that of its jump host. It is never stored. */
   readonly hostKey?: HostKeyFault;
   /** What sudo said when it refused for a reason that no password would solve. */
   readonly sudoSaid?: string;

@@ -46,7 +46,7 @@ export const markAnswered = (why: ConnectionProblem): ConnectionProblem => ({ ..
 
 /** Turns a problem with a jump host into a problem of the host behind it, which was never contacted. */
 export const jumpProblem = (
-  { answered: _, nextTryIn, sharedText, hostKey, ...why }: ConnectionProblem,
+  { answered: _, nextTryIn, sharedText, ...why }: ConnectionProblem,
   where: string,
 ): ConnectionProblem => ({
   ...why,
@@ -184,7 +184,7 @@ export const changedKeyProblem = (
   const text =
     `The host key of ${name} has changed: it showed ${evidence} ${WHY_KEY_CHANGES} ` +
     `Compare the fingerprint with what ${PRINT_HOST_KEYS} prints on the host. If it is the same: ${commands.join(' && ')}`;
-  return { ...createProblem('host-key', text), hostKey: { is: 'changed', evidence, commands } };
+  return { ...createProblem('host-key', text), hostKey: { is: 'changed', name, evidence, commands } };
 };
 
 /**

@@ -6,11 +6,11 @@ import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { adviceWithCommands, findingAbout } from '../finding.ts';
 
-// Findings about hosts that answer, but whose key for SSH is not the one in known_hosts.
+// Findings about hosts and jump hosts that answer, but whose key for SSH is not the one in known_hosts.
 
-type Refused = HostKeyFault & { readonly id: HostAddress };
+type Refused = HostKeyFault & { readonly id: HostAddress; readonly isOfJumpHost: boolean };
 
-/** Returns why a host's key was refused; undefined if it wasn't. */
+/** Returns why the key of a host or its jump host was refused; undefined if neither was. */
 export const hostKeyFault = ({ poll }: HostState): HostKeyFault | undefined =>
   poll?.kind === 'silent' ? poll.why.hostKey : undefined;
 
@@ -22,7 +22,8 @@ const describeShown = (refused: readonly Refused[]): Message =>
 
 const compareThen = (next: string, refused: readonly Refused[]): Message => {
   const commands = refused.flatMap((one) => one.commands);
-  const compare = msg`Compare the fingerprint with what this prints on the host:${commandLines([PRINT_HOST_KEYS])}`;
+  const host = refused.some(({ isOfJumpHost }) => isOfJumpHost) ? 'jump host' : 'host';
+  const compare = msg`Compare the fingerprint with what this prints on the ${host}:${commandLines([PRINT_HOST_KEYS])}`;
   return msg`${compare}${adviceWithCommands(next, commands)}`;
 };
 
@@ -48,16 +49,8 @@ const TEXTS = {
   },
 } as const satisfies Record<HostKeyFault['is'], unknown>;
 
-/** Reports those of these hosts whose key was refused, with one finding for each reason. `afterwards` ends its advice. */
-export const reportHostKeys = (
-  hosts: readonly { readonly id: HostAddress; readonly host: HostState }[],
-  afterwards: Message = '',
-) => {
-  const all = hosts.flatMap(({ id, host }) => {
-    const fault = hostKeyFault(host);
-    return fault ? { ...fault, id } : [];
-  });
-  return [...Map.groupBy(all, ({ is }) => is)].flatMap(([reason, refused]) => {
+const reportOwnKeys = (all: readonly Refused[], afterwards: Message) =>
+  [...Map.groupBy(all, ({ is }) => is)].flatMap(([reason, refused]) => {
     const { is, because, remedy } = TEXTS[reason];
     const shown = refused.slice(0, MAX_SHOWN);
     const more = refused.length > MAX_SHOWN ? ' The other hosts are shown once these are done.' : '';
@@ -70,4 +63,31 @@ export const reportHostKeys = (
       remedy: msg`${remedy(shown)}${afterwards}`,
     });
   });
+
+const reportJumpHostKeys = (all: readonly Refused[], afterwards: Message) =>
+  [...Map.groupBy(all, ({ name }) => clean(name, 253))].flatMap(([name, behind]) => {
+    const [key] = behind;
+    if (key === undefined) return [];
+    const { is, because, remedy } = TEXTS[key.is];
+    return findingAbout(behind, {
+      id: 'unseen',
+      subject: [`${key.is}-jump-key`, name],
+      title: `The host key of the jump host ${name} ${is[0]}`,
+      because: msg`${name} showed ${clean(key.evidence, 1000)} ${because} The console can't reach ${listHosts(behind)} without it.`,
+      remedy: msg`${remedy([key])}${afterwards}`,
+    });
+  });
+
+/** Reports the refused keys on the way to these hosts, with one finding for each reason and jump host. `afterwards` ends its advice. */
+export const reportHostKeys = (
+  hosts: readonly { readonly id: HostAddress; readonly host: HostState }[],
+  afterwards: Message = '',
+) => {
+  const all = hosts.flatMap(({ id, host }) => {
+    const fault = hostKeyFault(host);
+    const isOfJumpHost = host.poll?.kind === 'silent' && host.poll.why.unasked === true;
+    return fault ? { ...fault, id, isOfJumpHost } : [];
+  });
+  const { own = [], jump = [] } = Object.groupBy(all, ({ isOfJumpHost }) => (isOfJumpHost ? 'jump' : 'own'));
+  return [...reportOwnKeys(own, afterwards), ...reportJumpHostKeys(jump, afterwards)];
 };

@@ -91,7 +91,7 @@ export const unknownKeyProblem = (
   // Without a command, only the whole text says what to do.
   return {
     ...createProblem('host-key', text),
-    ...(commands.length > 0 && { hostKey: { is: 'unknown', evidence, commands } }),
+    ...(commands.length > 0 && { hostKey: { is: 'unknown', name, evidence, commands } }),
   };
 };
 
@@ -195,7 +195,12 @@ const checkHostKey = (
     return problem(
       `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
         'Do not connect before its owner has explained this.',
-      { is: 'revoked', evidence: `${describeKey()}, which ${revoked.at} marks as revoked.`, commands: [] },
+      {
+        is: 'revoked',
+        name,
+        evidence: `${describeKey()}, which ${revoked.at} marks as revoked.`,
+        commands: [],
+      },
     );
   if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
   if (trustedLines.some((line) => linesWithShownKey.includes(line))) return null;

@@ -16,7 +16,7 @@ import {
 import { UNREPORTED } from '../../../source/host/facts/known.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
-import { changedKeyProblem, problemFromError } from '../../../source/ssh/ssh-problems.ts';
+import { changedKeyProblem, jumpProblem, problemFromError } from '../../../source/ssh/ssh-problems.ts';
 import type { ConnectionFault } from '../../../source/weave/peer-report.ts';
 import { readConnection } from '../../../source/weave/read-report.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../../support/cluster/containers.ts';
@@ -706,6 +706,12 @@ const problems: Readonly<Record<string, ClusterView>> = {
       silent(changedKeyProblem('c', 'ssh-ed25519 SHA256:abc', ['/home/me/.ssh/known_hosts'])),
     ),
   ),
+  'unseen: a changed key of the jump host': view(
+    all(2).map((id) => {
+      const refusal = changedKeyProblem('bastion', 'ssh-ed25519 SHA256:abc', ['/home/me/.ssh/known_hosts']);
+      return hostState(id, silent(jumpProblem(refusal, id)));
+    }),
+  ),
   'unseen: an unknown host key': view(
     withLook(
       hosts(3),
@@ -714,6 +720,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
         kind: 'host-key',
         hostKey: {
           is: 'unknown',
+          name: 'c',
           evidence: 'SHA256:abc. There is no line for it in known_hosts.',
           commands: ['ssh c'],
         },
@@ -728,6 +735,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
         kind: 'host-key',
         hostKey: {
           is: 'revoked',
+          name: 'c',
           evidence: 'SHA256:abc, which known_hosts:2 marks as revoked.',
           commands: [],
         },
