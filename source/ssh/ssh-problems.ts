@@ -227,12 +227,14 @@ export const timeoutProblem = (where: string, phase: Phase, seconds: number): Co
 /** Matches what `ssh` prints if a host accepts the connection, but doesn't send its version in time. */
 export const bannerTimeoutPattern = /timed out during banner exchange|^Connection to \S+ port \d+ timed out/m;
 
+const refusedKeyPattern = /host key verification failed|revoked (?:by|keys) file/i;
+
 /**
  * The kind of problem for each message of `ssh`, and whether the host answered.
  * `ssh` has one exit code for all problems, and never translates its messages. `$(?!\n)` requires the last line.
  */
 const sshMessages: readonly { pattern: RegExp; kind: ConnectionProblemKind; hostAnswered: boolean }[] = [
-  { pattern: /host key verification failed|revoked (?:by|keys) file/i, kind: 'host-key', hostAnswered: true },
+  { pattern: refusedKeyPattern, kind: 'host-key', hostAnswered: true },
   { pattern: loginRefusal, kind: 'auth', hostAnswered: true },
   { pattern: /unable to negotiate/i, kind: 'protocol', hostAnswered: true },
   { pattern: bannerTimeoutPattern, kind: 'timeout', hostAnswered: true },
@@ -281,7 +283,11 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   if (peer.ssh?.hasProxyCommand && !isFromHost) {
     const verb = bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed';
     const why = problem('unreachable', `${where} was not asked: its ProxyCommand ${verb}: ${detail}`);
-    return { ...why, unasked: true, help: 'Fix the ProxyCommand of your ssh_config.' };
+    // A banner can imitate this output, so the advice takes no name or file from it.
+    const help = refusedKeyPattern.test(output)
+      ? `The ProxyCommand has refused the key of a host on the way. Try that ssh command, and before you accept or remove a key, compare its fingerprint with what ${PRINT_HOST_KEYS} prints on that host.`
+      : 'Fix the ProxyCommand of your ssh_config.';
+    return { ...why, unasked: true, help };
   }
 
   const wasTurnedAway = /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr);

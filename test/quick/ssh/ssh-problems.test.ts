@@ -17,3 +17,19 @@ it('tells why ssh failed, without its warning of a key exchange that is not post
     ),
   });
 });
+
+it.each([
+  [
+    'a refused key',
+    'Host key verification failed.',
+    /^The ProxyCommand has refused the key of a host on the way/,
+  ],
+  ['any other failure', 'sh: 1: exec: corkscrew: not found', /^Fix the ProxyCommand/],
+])('advises on %s in a ProxyCommand, and holds nothing against the host', (_, said, help) => {
+  const peer = { ...inventoryPeer({ user: 'ops', host: 'h1' }), ssh: { hasProxyCommand: true } };
+  expect(problemFromSshStderr(peer, `${said}\r\nConnection closed by UNKNOWN port 65535\r\n`)).toMatchObject({
+    kind: 'unreachable',
+    unasked: true,
+    help: expect.stringMatching(help),
+  });
+});
