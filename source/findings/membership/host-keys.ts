@@ -71,7 +71,7 @@ const reportJumpHostKeys = (all: readonly Refused[], afterwards: Message) =>
     const { is, because, remedy } = TEXTS[key.is];
     return findingAbout(behind, {
       id: 'unseen',
-      subject: [`${key.is}-jump-key`, name],
+      subject: [`${key.is}-jump-key`, ...behind.map(({ id }) => id)],
       title: `The host key of the jump host ${name} ${is[0]}`,
       because: msg`${name} showed ${clean(key.evidence, 1000)} ${because} The console can't reach ${listHosts(behind)} without it.`,
       remedy: msg`${remedy([key])}${afterwards}`,
