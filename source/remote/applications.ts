@@ -9,6 +9,19 @@ const UNIT_PROPERTIES = [
   ...new Set(Object.values(DEPENDENCIES).flat()),
 ];
 
+/** The labels by which Compose, Swarm, Amazon ECS, Nomad and Kamal name a service. Compose's project comes first. */
+const SERVICE_LABELS = [
+  ...['com.docker.compose.project', 'com.docker.compose.service', 'com.docker.swarm.service.name'],
+  ...['com.amazonaws.ecs.task-definition-family', 'com.amazonaws.ecs.container-name'],
+  ...['com.hashicorp.nomad.job_name', 'com.hashicorp.nomad.task_name', 'service', 'role'],
+];
+
+const label = (name: string): string => `(index .Config.Labels "${name}")`;
+
+/** What `compose run` starts has the labels of its service, but is no replica of it. */
+const unlessOneOff = (template: string, otherwise: string): string =>
+  `{{if eq ${label('com.docker.compose.oneoff')} "True"}}${otherwise}{{else}}${template}{{end}}`;
+
 /** What `scripts/probe/applications.sh` asks systemd and Docker, by the name of its variable. */
 export const APPLICATION_QUERIES = {
   UNIT_PROPERTIES: UNIT_PROPERTIES.join(),
@@ -21,7 +34,15 @@ export const APPLICATION_QUERIES = {
     '{{printf "%.12s" .ID}} {{.Name}} {{.State.Status}} {{.State.ExitCode}}',
     '{{.RestartCount}} {{.State.StartedAt}} {{.State.FinishedAt}}',
     '{{with .State.Health}}{{.Status}}{{range .Log}} {{.ExitCode}},{{json .Start}}{{end}}{{else}}none{{end}}',
-    '| {{.Config.Image}} {{json (index .Config.Labels "com.docker.compose.project.working_dir")}}',
+    '| {{.Config.Image}} {{if .HostConfig.AutoRemove}}rm{{else}}{{or .HostConfig.RestartPolicy.Name "no"}}{{end}}',
+    '{{with .Config.Healthcheck}}{{json .Interval}}{{else}}0{{end}}',
+    unlessOneOff(
+      `${SERVICE_LABELS.map((name) => `{{urlquery ${label(name)}}}`).join('/')} {{json ${label('com.docker.compose.project.working_dir')}}}`,
+      '/ ""',
+    ),
   ].join(' '),
-  EXIT_FORMAT: '{{printf "%.12s" .Actor.ID}} {{index .Actor.Attributes "exitCode"}} {{.Time}}',
+  EXIT_FORMAT: [
+    '{{printf "%.12s" .Actor.ID}} {{index .Actor.Attributes "exitCode"}} {{.Time}}',
+    '{{index .Actor.Attributes "name"}} {{index .Actor.Attributes "image"}}',
+  ].join(' '),
 } as const;

@@ -3,7 +3,7 @@ import { attachContainer, createContainer } from '../world/containers.ts';
 import { type Container, type Host, runningWeaver } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 
-const CHECK_INTERVAL: Millis = 2_000;
+export const CHECK_INTERVAL: Millis = 2_000;
 
 /** How long a replica needs weave before it serves, as one that must catch up with the others. */
 const WARM_UP: Millis = 25_000;

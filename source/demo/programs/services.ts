@@ -1,6 +1,6 @@
 import type { Millis } from '../../base/time.ts';
 import type { Machine } from '../machine/machine.ts';
-import type { Service } from '../machine/service.ts';
+import { CHECK_INTERVAL, type Service } from '../machine/service.ts';
 import type { Container } from '../world/host.ts';
 import { failure, type Result, result, unknownCall } from './command.ts';
 
@@ -59,7 +59,7 @@ function healthWords(machine: Machine, { checks }: Service): readonly string[] {
 
 /** Returns the line of `STATE_FORMAT`. Only a boot stops a plain container. */
 export function containerStateLine(
-  { id, name, pid }: Pick<Container, 'id' | 'name' | 'pid'>,
+  { id, name, pid, restartPolicy }: Pick<Container, 'id' | 'name' | 'pid' | 'restartPolicy'>,
   machine: Machine,
 ): string {
   const service = machine.services.find(({ containerName }) => containerName === name);
@@ -69,6 +69,6 @@ export function containerStateLine(
     isoTime(machine, service?.activeAt ?? bootedAt),
     isoTime(machine, bootedAt),
     ...(service ? healthWords(machine, service) : ['none']),
-    '| serve ""',
+    `| ${name.replace(/-\d+$/, '')} ${service ? `rm ${CHECK_INTERVAL * 1e6}` : `${restartPolicy} 0`} / ""`,
   ].join(' ');
 }

@@ -2,9 +2,9 @@ import { clean } from '../../base/text/clean.ts';
 import { type Known, knownFact } from '../facts/known.ts';
 import { type ProbeFields, parseInteger } from '../probe-fields.ts';
 import {
-  type ContainerExit,
   type ContainerRef,
   type ContainerState,
+  type EndedContainer,
   parseContainerRef,
   readContainerExits,
   readContainerStates,
@@ -38,8 +38,10 @@ export type ApplicationFacts = {
   readonly graph: Known<UnitGraph>;
   readonly proxyClients: Known<readonly ProxyClient[]>;
   readonly containers: Known<readonly ContainerState[]>;
-  readonly exits: ReadonlyMap<string, ContainerExit>;
+  readonly exits: ReadonlyMap<string, EndedContainer>;
   readonly kept: Known<KeptUnits>;
+  /** The lines of the file in which the host keeps its own part of a change's saved state. */
+  readonly keptLists: Known<readonly string[]>;
 };
 
 function parseKeptUnits(lines: readonly string[]): KeptUnits {
@@ -83,5 +85,6 @@ export function readApplicationFacts(fields: ProbeFields): ApplicationFacts {
     containers: unlessFailed('container-states', readContainerStates(fields)),
     exits: readContainerExits(fields),
     kept: unlessFailed('kept-unit', parseKeptUnits(fields.all('kept-unit'))),
+    keptLists: unlessFailed('kept-application', fields.all('kept-application')),
   };
 }

@@ -1,5 +1,5 @@
 import { clean } from '../../base/text/clean.ts';
-import { type ProbeFields, parseInteger } from '../probe-fields.ts';
+import { type ProbeFields, parseInteger, splitFirstWord } from '../probe-fields.ts';
 import { isContainerId, safeContainerName } from '../unattached-containers.ts';
 import { isUnitName } from './units.ts';
 
@@ -16,18 +16,34 @@ export type ContainerRef = {
 /** How a container's process has ended. Times here are by the host's clock, in ms since 1970. */
 export type ContainerExit = { readonly code: number | null; readonly at: number };
 
-/** A container as Docker sees it, whether or not it is on the weave network. */
-export type ContainerState = ContainerRef & {
-  /** Docker's word, such as `running`, `restarting` or `exited`. */
-  readonly status: string;
-  readonly restartCount: number;
-  readonly startedAt: number;
-  readonly exit: ContainerExit;
-  /** `healthy`, `unhealthy` or `starting`, and `none` without a health check. */
-  readonly health: string;
-  /** When its last health checks began, oldest first. Docker keeps five. */
-  readonly checks: readonly { readonly at: number; readonly hasPassed: boolean }[];
+/** A container of which only Docker's events may still tell. */
+export type EndedContainer = ContainerExit & { readonly name: string; readonly image: string };
+
+/** How a container was created. */
+type ContainerTraits = {
+  readonly image: string;
+  readonly hasRestartPolicy: boolean;
+  /** Set by `docker run --rm`. */
+  readonly isAutoRemoved: boolean;
+  /** In ms. */
+  readonly checkInterval: number;
+  /** What the labels of Compose or a scheduler call its service. */
+  readonly service: string | null;
 };
+
+/** A container as Docker sees it, whether or not it is on the weave network. */
+export type ContainerState = ContainerRef &
+  ContainerTraits & {
+    /** Docker's word, such as `running`, `restarting` or `exited`. */
+    readonly status: string;
+    readonly restartCount: number;
+    readonly startedAt: number;
+    readonly exit: ContainerExit;
+    /** `healthy`, `unhealthy` or `starting`, and `none` without a health check. */
+    readonly health: string;
+    /** When its last health checks began, oldest first. Docker keeps five. */
+    readonly checks: readonly { readonly at: number; readonly hasPassed: boolean }[];
+  };
 
 const parseTime = (text = ''): number => Math.max(0, Date.parse(text.replaceAll('"', '')) || 0);
 
@@ -49,12 +65,27 @@ export function parseContainerRef(id = '', name = '', owner = ''): readonly Cont
 export const formatContainerRef = ({ id, name, unit, isUnnamed }: ContainerRef): string =>
   `${id} ${name} ${isUnnamed ? UNNAMED : ''}${unit ?? '-'}`;
 
-export const readContainerStates = (fields: ProbeFields): readonly ContainerState[] =>
-  fields.all('container-state').flatMap((line) => {
+const DEFAULT_CHECK_INTERVAL = 30_000;
+
+function parseTraits(line = ''): ContainerTraits {
+  const [image = '', policy = 'no', nanoseconds, labels = ''] = line.split(' ');
+  return {
+    image: clean(image, 200),
+    hasRestartPolicy: policy !== 'no' && policy !== 'rm',
+    isAutoRemoved: policy === 'rm',
+    checkInterval: Number(nanoseconds) / 1e6 || DEFAULT_CHECK_INTERVAL,
+    service: clean(labels.split('/').filter(Boolean).join('/'), 200) || null,
+  };
+}
+
+export function readContainerStates(fields: ProbeFields): readonly ContainerState[] {
+  const traits = new Map(fields.all('container-traits').map(splitFirstWord));
+  return fields.all('container-state').flatMap((line) => {
     const [unit, id, name, status = '', code, restarts, started, finished, health = '', ...checks] =
       line.split(' ');
     return parseContainerRef(id, name?.slice(1), unit).map((container) => ({
       ...container,
+      ...parseTraits(traits.get(container.id)),
       status: clean(status, 20),
       restartCount: parseInteger(restarts) ?? 0,
       startedAt: parseTime(started),
@@ -66,14 +97,16 @@ export const readContainerStates = (fields: ProbeFields): readonly ContainerStat
       })),
     }));
   });
+}
 
 /** Reads the last exit of each container among Docker's recent events. */
-export const readContainerExits = (fields: ProbeFields): ReadonlyMap<string, ContainerExit> =>
+export const readContainerExits = (fields: ProbeFields): ReadonlyMap<string, EndedContainer> =>
   new Map(
     fields.all('container-exit').flatMap((line) => {
-      const [id, code, seconds] = line.split(' ');
+      const [id, code, seconds, name = '', image = ''] = line.split(' ');
+      const exit = { code: parseInteger(code), at: (parseInteger(seconds) ?? 0) * 1000 };
       // Without events, the field has one empty line.
-      return id ? [[id, { code: parseInteger(code), at: (parseInteger(seconds) ?? 0) * 1000 }]] : [];
+      return id ? [[id, { ...exit, name: clean(name, 200), image: clean(image, 200) }]] : [];
     }),
   );
 

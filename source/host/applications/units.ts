@@ -31,6 +31,7 @@ export type RelatedUnit = Readonly<Record<keyof typeof DEPENDENCIES | 'after', r
   readonly isOneshot: boolean;
   readonly remainsAfterExit: boolean;
   readonly hasStopCommand: boolean;
+  readonly runsContainers: boolean;
   readonly stopsWhenUnneeded: boolean;
   readonly isTransient: boolean;
   /** Whether a start or stop waits in systemd's queue. */
@@ -83,6 +84,7 @@ function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUni
     isOneshot: word('Type') === 'oneshot',
     remainsAfterExit: word('RemainAfterExit') === 'yes',
     hasStopCommand: word('HasStop') === 'yes',
+    runsContainers: word('RunsContainers') === 'yes',
     stopsWhenUnneeded: word('StopWhenUnneeded') === 'yes',
     isTransient: word('Transient') === 'yes',
     isQueued: /^[1-9]/.test(word('Job')),

@@ -92,6 +92,14 @@ it.each([
   expect(run(restoreApplications(peer, { ...nothing, followingNames }, {})).stdout).toBe(stdout);
 });
 
+const COMPOSE = 'ExecStart={ argv[]=docker compose up -d ; }\nWorkingDirectory=/srv/shop';
+
+const readContainer = (properties: string, folder: string) =>
+  execFileSync('awk', ['-f', 'source/remote/scripts/probe/applications.awk'], {
+    input: `@ units\nId=shop.service\n${properties}\n@ containers\nabcdef012345 /sad_bohr running 0 | web always 0 shop/db/ "${folder}"\n`,
+    encoding: 'utf8',
+  });
+
 it.each([
   [
     'names it',
@@ -116,9 +124,78 @@ it.each([
   ['runs its image without a name', 'ExecStart={ argv[]=/usr/bin/docker run --rm web ; }', '~shop.service'],
   ['runs its image under another name', 'ExecStart={ argv[]=/usr/bin/docker run --name other web ; }', '-'],
   ['only runs a command in it', 'ExecStart={ argv[]=/usr/bin/docker exec sad_bohr start ; }', '-'],
+  [
+    'names it by a specifier',
+    '\nId=app@sad_bohr.service\nExecStart={ argv[]=docker run -d --name %i web ; }',
+    'app@sad_bohr.service',
+  ],
+  [
+    "runs CentOS's client",
+    '@ commands\nshop.service /usr/bin/docker-current run --name sad_bohr web',
+    'shop.service',
+  ],
+  [
+    'gives Compose a file in a subfolder',
+    'ExecStart={ argv[]=docker-compose -f ./shop/a.yml up ; }\nWorkingDirectory=/srv',
+    'shop.service',
+  ],
+  [
+    'only runs a command by Compose',
+    'ExecStart={ argv[]=docker compose exec db start ; }\nWorkingDirectory=/srv/shop',
+    '-',
+  ],
+  [
+    'runs Compose, and a job restarts it by name',
+    `${COMPOSE}\n\nId=cert.service\nType=oneshot\nExecStart={ argv[]=docker restart sad_bohr ; }`,
+    'shop.service',
+  ],
+  [
+    'runs Compose, and so does a job',
+    `${COMPOSE}\n\nId=update.service\nType=oneshot\n${COMPOSE}`,
+    'shop.service',
+  ],
 ])('tells the owner of a container if a unit %s', (_, properties, owner) => {
-  const input = `@ units\nId=shop.service\n${properties}\n@ containers\nabcdef012345 /sad_bohr running 0 | web "/srv/shop"\n`;
-  expect(
-    execFileSync('awk', ['-f', 'source/remote/scripts/probe/applications.awk'], { input, encoding: 'utf8' }),
-  ).toBe(`= related-unit Id=shop.service\n= container-state ${owner} abcdef012345 /sad_bohr running 0\n`);
+  const output = readContainer(properties, '/srv/shop');
+  expect(output).toContain(`= container-state ${owner} abcdef012345 /sad_bohr running 0\n`);
+  expect(output).not.toContain('hunter2');
+});
+
+it('tells the owner by the project if an old Compose has left no folder', () => {
+  expect(readContainer(COMPOSE, '').split('\n')).toEqual([
+    '= related-unit Id=shop.service;RunsContainers=yes',
+    '= container-state shop.service abcdef012345 /sad_bohr running 0',
+    '= container-traits abcdef012345 web always 0 shop/db/',
+    '',
+  ]);
+});
+
+/** Runs shell code with the functions of the probe. */
+const inProbe = (code: string) =>
+  execFileSync('sh', ['-c', `nl='\n'; . ./probe/applications.sh; ${code}`], {
+    cwd: 'source/remote/scripts',
+    encoding: 'utf8',
+  });
+
+it("reads every unit, and no secret, from the systemctl of CentOS 7, which gives up at a property that it doesn't know", () => {
+  const old = `systemctl() { echo Id=a.service; [ "$2" != -p ] && printf '%s\\n' Environment=KEY=hunter2 '' Id=b.target; }`;
+  expect(inProbe(`${old}; UNIT_PROPERTIES=Id,NRestarts; show_units a.service b.target`)).toBe(
+    'Id=a.service\n\nId=b.target\n',
+  );
+});
+
+it.each([
+  ['system.slice/docker.redis.service', 'docker.redis.service'],
+  ['system.slice/system-docker.slice/docker@web.service', 'docker@web.service'],
+  ['apps.slice/shop.service', 'shop.service'],
+  ['system.slice/docker.service', ''],
+  ['system.slice/system-sshd.slice/sshd@3-22.service', ''],
+  ['user.slice/user-0.slice/user@0.service/app.slice/shop.service', ''],
+])('takes a process in %s for one of the service "%s"', (cgroup, service) => {
+  const sed = `sed() { echo 0::/${cgroup} | command sed "$1" "$2"; }`;
+  expect(inProbe(`${sed}; find_service 7; printf %s "$service"`)).toBe(service);
+});
+
+it.each(['u_str ESTAB', 'u_strESTAB'])('finds the client of the proxy if ss prints %s', (kind) => {
+  const ss = `ss() { printf '${kind} 0 0 %s\\n' '/run/weave/weave.sock 1 * 2 pid=5' '* 2 * 1 pid=7'; }`;
+  expect(inProbe(`${ss}; list_proxy_clients`)).toBe('7\n');
 });

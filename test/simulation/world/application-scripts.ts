@@ -21,20 +21,25 @@ export async function applicationFields(machine: Machine, stateDir = ''): Promis
   const ownerOf = (name: string) => services.find(({ containerName }) => containerName === name)?.unit ?? '-';
   return [
     'proxy-clients-known yes',
+    ...linesOf(files.read(`${stateDir}/applications`)).map((line) => `kept-application ${line}`),
     ...linesOf(files.read(`${stateDir}/units`)).map((line) => `kept-unit ${line}`),
     ...(enabled ? ['enabled-by multi-user.target'] : []),
     ...stdout.split('\n\n').map(
       (unit) =>
         `related-unit ${linesOf(unit)
           .filter((line) => /^\w+=[^;]+$/.test(line))
-          .join(';')}`,
+          .join(';')}${unit.includes('docker run') ? ';RunsContainers=yes' : ''}`,
     ),
     ...services.flatMap(({ unit, state, startError }) =>
       state === 'failed' && startError ? `unit-error ${unit} ${startError}` : [],
     ),
-    ...(dockerRuns ? listContainers(machine) : []).map(
-      (one) => `container-state ${ownerOf(one.name)} ${containerStateLine(one, machine).split(' | ')[0]}`,
-    ),
+    ...(dockerRuns ? listContainers(machine) : []).flatMap((one) => {
+      const [state, traits = ''] = containerStateLine(one, machine).split(' | ');
+      return [
+        `container-state ${ownerOf(one.name)} ${state}`,
+        `container-traits ${one.id.slice(0, 12)} ${traits.split(' ', 4).join(' ')}`,
+      ];
+    }),
     'applications-read yes',
   ];
 }

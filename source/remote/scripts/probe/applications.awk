@@ -6,26 +6,61 @@
 #            of Docker) and `@ containers` (in STATE_FORMAT).
 # Output:    = related-unit NAME=VALUE;NAME=VALUE...
 #            = container-state UNIT STATE...    UNIT is `-` if none is known, and begins with `~` if found by the image
+#            = container-traits ID IMAGE POLICY CHECK-INTERVAL SERVICE-LABELS
 #            ask-error UNIT                     for the first units that have failed
 
+# A backup job may name the containers of a service, so the unit with the higher rank keeps them.
+function claim(owners, key, unit) {
+  if (key != "" && (!(key in owners) || rank[unit] > rank[owners[key]])) owners[key] = unit
+}
+
+function claim_project(path, unit) {
+  claim(by_folder, path, unit)
+  # Before 1.25, Compose labels a container only with the folder's last part.
+  sub(/.*\//, "", path)
+  claim(by_project, tolower(path), unit)
+}
+
+# systemd 219 shows these specifiers unexpanded.
+function expand(text, unit,  prefix, instance) {
+  prefix = unit
+  sub(/\.[a-z]+$/, "", prefix)
+  instance = prefix
+  sub(/@.*/, "", prefix)
+  sub(/^[^@]*@?/, "", instance)
+  gsub(/%n/, unit, text)
+  gsub(/%p/, prefix, text)
+  gsub(/%i/, instance, text)
+  return text
+}
+
 # Notes the containers that a command of a unit runs: by name, by the folder of a Compose project, or else by image.
-function read_command(unit, text,  count, word, at, verb, is_named) {
+function read_command(unit, text,  count, word, at, verb, is_named, path) {
+  text = expand(text, unit)
   gsub(/["'\\]/, "", text)
   gsub(/;|&&|\|\|/, " ; ", text)
   is_named = text ~ / --name[ =]/
   count = split(text, word)
   for (at = 1; at <= count; at++) {
-    if (word[at] ~ /(^|[\/=])docker-compose$/ || (verb == "docker" && word[at] == "compose")) {
-      verb = "compose"
-      if (folder[unit] != "") by_folder[folder[unit]] = unit
-    } else if (verb == "" && word[at] ~ /(^|[\/=])(docker|weave)$/) verb = "docker"
+    if (word[at] ~ /(^|[\/=])docker-compose$/ || (verb == "docker" && word[at] == "compose")) { verb = "compose"; path = "" }
+    else if (verb == "" && word[at] ~ /(^|[\/=])(docker(-current)?|weave)$/) verb = "docker"
     else if (word[at] == ";") verb = ""
     else if (verb == "docker" && word[at] ~ /^(run|create|start|restart|attach|wait|stop|exec|logs)$/) verb = word[at]
-    else if (verb ~ /start|attach|wait|stop/) { if (!(word[at] in by_name)) by_name[word[at]] = unit }
+    else if (verb ~ /start|attach|wait|stop/) claim(by_name, word[at], unit)
     else if (verb ~ /run|create/) {
-      if (word[at - 1] == "--name" || sub(/^--name=/, "", word[at])) by_name[word[at]] = unit
+      if (word[at - 1] == "--name" || sub(/^--name=/, "", word[at])) claim(by_name, word[at], unit)
       else if (!is_named) claim_image(word[at], unit)
-    } else if (verb == "compose" && word[at - 1] ~ /^(-f|--file)$/ && sub(/\/[^\/]*$/, "", word[at])) by_folder[word[at]] = unit
+    } else if (verb == "compose") {
+      if (word[at - 1] == "--project-directory") path = word[at]
+      else if (word[at - 1] ~ /^(-f|--file)$/ && path == "") path = sub(/\/[^\/]*$/, "", word[at]) ? word[at] : "."
+      else if (word[at] ~ /^(exec|run|pull|logs)$/) verb = "other"
+      else if (word[at] ~ /^(up|start)$/) {
+        verb = "up"
+        sub(/^\.(\/|$)/, "", path)
+        claim_project(path ~ /^\// ? path : folder[unit] (path == "" ? "" : "/" path), unit)
+      }
+    }
+    if (verb ~ /^(run|start|up)$/) runs_containers[unit] = 1
   }
 }
 
@@ -35,20 +70,24 @@ function claim_image(image, unit) {
   by_image[image] = unit
 }
 
-function end_unit(  at) {
-  if (id != "") print "= related-unit " substr(properties, 2)
+function end_unit(  at, is_job) {
   if (id != "" && id != weave) {
     folder[id] = working_directory
+    is_job = properties ~ /;Type=oneshot/ && properties !~ /;RemainAfterExit=yes/
+    rank[id] = is_job ? 0 : 1 + (properties ~ /;ActiveState=activ/)
     for (at = 1; at <= command_count; at++) read_command(id, command[at])
     if (has_failed && ++failures <= 8) print "ask-error", id
   }
+  if (id != "") print "= related-unit " substr(properties, 2) (id in runs_containers ? ";RunsContainers=yes" : "")
   id = properties = working_directory = ""
   command_count = has_failed = 0
 }
 
-function owner(name, image, project) {
-  if (name in by_name) return by_name[name]
-  if (project in by_folder) return by_folder[project]
+function owner(name, image, project, path,  composer) {
+  if (path in by_folder) composer = by_folder[path]
+  else if (path == "" && project in by_project) composer = by_project[project]
+  if (name in by_name && (composer == "" || rank[by_name[name]] >= rank[composer])) return by_name[name]
+  if (composer != "") return composer
   # Docker makes up such a name for a container that was given none.
   return name ~ /^[a-z]+_[a-z]+[0-9]?$/ && image in by_image ? "~" by_image[image] : "-"
 }
@@ -70,13 +109,16 @@ section == "units" {
 
 section == "commands" && NF > 1 { read_command($1, $0) }
 
-# The line ends with `| IMAGE "FOLDER"`.
+# The line ends with `| IMAGE POLICY CHECK-INTERVAL SERVICE-LABELS "FOLDER"`.
 section == "containers" && (bar = index($0, " | ")) {
   state = substr($0, 1, bar - 1)
+  # Stopped containers may be thousands. Docker lists the newest first.
+  if (state !~ / running / && ++stopped > 1024) next
+  container = $1
   name = substr($2, 2)
   $0 = substr($0, bar + 3)
-  project = substr($0, length($1) + 2)
-  gsub(/"/, "", project)
-  # Stopped containers may be thousands. Docker lists the newest first.
-  if (state ~ / running / || ++stopped <= 1024) print "= container-state", owner(name, $1, project == "" ? "-" : project), state
+  compose_folder = substr($0, index($0, "\""))
+  gsub(/"/, "", compose_folder)
+  print "= container-state", owner(name, $1, substr($4, 1, index($4, "/") - 1), compose_folder), state
+  print "= container-traits", container, $1, $2, $3, $4
 }

@@ -16,7 +16,9 @@ is_proxy_idle() {
 list_proxy_clients() {
   sockets=$($sudo $long_timeout ss -xnp) || return
   # A line is `KIND STATE QUEUE QUEUE PATH INODE * PEER-INODE USERS`. Only the server's end has the path.
+  # iproute2 4.15 to 4.19 may join the first two words.
   printf '%s\n' "$sockets" | awk '
+    { sub(/^u_(str|dgr|seq)/, "& ") }
     $5 ~ /\/weave\/weave\.sock$/ { is_client[$8] = 1 }
     match($0, /pid=[0-9]+/) { pid[$6] = substr($0, RSTART + 4, RLENGTH - 4) }
     END { for (inode in is_client) if (inode in pid) print pid[inode] }'
@@ -32,21 +34,39 @@ list_proxy_clients() {
 # Prints the pids of Docker's clients.
 list_docker_clients() {
   set +f
-  $sudo grep -lsxE 'docker(-compose)?' /dev/null "$root"/proc/[0-9]*/comm | sed 's|/comm$||; s|.*/||'
+  $sudo grep -lsxE 'docker(-compose|-current)?' /dev/null "$root"/proc/[0-9]*/comm | sed 's|/comm$||; s|.*/||'
   set -f
 }
 
 # find_service PID: sets $service to the system service of a process. Those that run other people's commands don't count.
 find_service() {
-  service=$($sudo sed -n 's|.*/system\.slice/\(.*\.slice/\)*\([^/]*\.service\)$|\2|p' "$root/proc/$1/cgroup")
+  service=$($sudo sed -n '/\/user\.slice\//d; s|.*\.slice/\([^/]*\.service\)$|\1|p' "$root/proc/$1/cgroup")
   service=${service%%"$nl"*}
-  case ${service%%[@.]*} in ssh | sshd | cron | crond | anacron | atd | getty | serial-getty | docker | containerd) service= ;; esac
+  case ${service%.service} in
+  ssh | ssh@* | sshd | sshd@* | *getty@* | cron | crond | anacron | atd | docker | containerd) service= ;;
+  esac
 }
 
 # linked_units PROPERTIES TEXT: prints the units that these properties name in the output of `systemctl show`.
 linked_units() {
   # systemctl quotes a name that has a backslash.
   printf '%s\n' "$2" | sed -n -E "/^($1)=/{s///;s/\"//g;s/\\\\\\\\/\\\\/g;p;}"
+}
+
+# show_units UNIT...: prints their UNIT_PROPERTIES.
+show_units() {
+  if properties=$(TZ=UTC $long_timeout systemctl show -p "$UNIT_PROPERTIES" -- "$@"); then printf '%s\n' "$properties"
+  else
+    # The systemctl of RHEL 7 gives up at a property that it doesn't know. The others may hold secrets.
+    properties=$(TZ=UTC $long_timeout systemctl show -- "$@") || return
+    printf '%s\n' "$properties" | awk -F= -v wanted=",$UNIT_PROPERTIES," '$0 == "" || index(wanted, "," $1 ",")'
+  fi
+}
+
+# Prints the services that have failed. Such a one may have left neither a process nor a container to find it by.
+list_failed_services() {
+  listed=$($long_timeout systemctl list-units --type=service --state=failed,auto-restart --no-legend --full) || return
+  printf '%s\n' "$listed" | awk 'NR <= 200 && match($0, /[^ ]+\.service/) { print substr($0, RSTART, RLENGTH) }'
 }
 
 # walk_units PROPERTIES UNIT...: adds these units to $related, and all that the properties lead to, unless $seen has them.
@@ -57,14 +77,14 @@ walk_units() {
     new=
     for name do contains "$seen" " $name " || seen="$seen$name " new="$new $name"; done
     [ -n "$new" ] || return 0
-    shown=$(TZ=UTC $long_timeout systemctl show -p "$UNIT_PROPERTIES" -- $new) || return
+    shown=$(show_units $new) || return
     related=$related$shown$nl$nl
     set -- $(linked_units "$edges" "$shown")
   done
 }
 
 # read_related_units UNIT...: sets $related to weave's unit and these, to those that stop with them or would start them,
-# and to what the stopping ones need.
+# to what the stopping ones need, and to the failed services.
 read_related_units() {
   seen=' ' related=
   walk_units None "$unit" || return
@@ -72,7 +92,8 @@ read_related_units() {
   walk_units "$STOP_PROPERTIES" $(linked_units "$STOP_PROPERTIES" "$own") "$@" || return
   needed=$(linked_units "$NEED_PROPERTIES" "$related")
   related=$own$related seen="$seen$BOOT_TARGETS "
-  walk_units "$START_PROPERTIES" $(linked_units "$START_PROPERTIES" "$related") && walk_units None $needed
+  walk_units "$START_PROPERTIES" $(linked_units "$START_PROPERTIES" "$related") || return
+  failed_services=$(list_failed_services) && walk_units None $needed $failed_services
 }
 
 # Prints a line for each container. Docker keeps silent about one that waits for an address, so a timeout here doesn't
@@ -121,15 +142,21 @@ emit_clients() {
   done
 }
 
-emit_applications() {
-  emit_clients
-  file=$state_dir/units kept=
+# emit_kept FIELD NAME: prints this file of the state folder, and sets $kept to its text.
+emit_kept() {
+  file=$state_dir/$2 kept=
   path_exists "$file"
   case $? in
   1) ;;
-  0) if kept=$($sudo head -c 1048576 -- "$file"); then emit kept-unit "$kept"; else emit_unknown kept-unit unreadable "$file"; fi ;;
-  *) emit_unknown kept-unit unreadable "$state_dir" ;;
+  0) if kept=$($sudo head -c 1048576 -- "$file"); then emit "$1" "$kept"; else emit_unknown "$1" unreadable "$file"; fi ;;
+  *) emit_unknown "$1" unreadable "$state_dir" ;;
   esac
+}
+
+emit_applications() {
+  emit_clients
+  emit_kept kept-application applications
+  emit_kept kept-unit units
   # systemd forgets a stopped unit that nothing refers to, so those of a change are asked for by name.
   [ -z "$kept" ] || kept=$(printf '%s\n' "$kept" | awk '/^st(opp|art)ed [A-Za-z0-9:_.@\\-]+( |$)/ { print $2 }')
   read_related_units $services $more_units $kept || { emit_unknown related-units show-failed $?; related=; }
