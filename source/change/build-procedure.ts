@@ -4,7 +4,8 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { withApplicationChecks, withRestoreSteps } from './applications/steps.ts';
+import { withRestoreSteps } from './applications/steps.ts';
+import { withApplicationChecks } from './applications/watch.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { savingAbsentPeers } from './engine/absence.ts';
@@ -105,7 +106,6 @@ const trafficScope = (
     after: changesMembers ? [...unchanged, ...joining] : members,
     joining,
     changesMembers,
-    resets,
   };
 };
 
@@ -168,7 +168,7 @@ function withSharedSteps(
     if (spec.testsNoTraffic) return ownSteps;
     const change = { id: runId, isWayBack: spec.isWayBack === true };
     const inJobs = withJobs(withRestoreSteps(ownSteps, saved, hosts, change), runId);
-    const tested = withTrafficTests(withWayInChecks(inJobs, hosts), saved, testedHosts);
+    const tested = withTrafficTests(withWayInChecks(inJobs, hosts), testedHosts);
     return withApplicationChecks(tested, saved, hosts, change);
   };
   // There may be hundreds of steps, and every update of the run asks for them.

@@ -56,6 +56,7 @@ export const defineState = <Fields extends Readonly<Record<string, Omit<Field<un
   const entries = Object.entries(fields) as [keyof Fields, Field<unknown>][];
   const keyFor = (key: string, host?: HostAddress) => (host === undefined ? key : `${key}:${host}`);
   return {
+    keys: (host?: HostAddress): readonly string[] => entries.map(([, { key }]) => keyFor(key, host)),
     read: (saved: SavedState, host?: HostAddress) => {
       const values: Partial<Record<keyof Fields, unknown>> = {};
       for (const [name, { key, decode }] of entries) {

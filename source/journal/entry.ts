@@ -21,8 +21,10 @@ const everyLine = {
   names: z.record(text, text).optional(),
   /** All outages of the change so far, if they differ from those of the last line that has any. */
   outages: z.array(loggedOutage).readonly().optional().catch(undefined),
-  /** The same for the applications. */
+  /** All downtimes of applications so far. */
   downtimes: z.array(loggedDowntime).readonly().optional().catch(undefined),
+  /** Those of the hosts on which they have changed. */
+  downtimesByHost: z.record(text, z.array(loggedDowntime).readonly()).optional().catch(undefined),
   /** The messages of this line as data, by the field that has their text. Releases up to 0.3.0 stored only the text. */
   parts: z.record(text, z.array(partsSchema).readonly()).optional().catch(undefined),
 };
@@ -114,7 +116,7 @@ const outcome = entrySchema('outcome', {
   why: text,
 });
 
-/** A step started. `notes`: data from earlier steps, for a resume. */
+/** A step started. `notes`: the saved state, as far as it differs from that of earlier lines. */
 const arrived = entrySchema('arrived', {
   step,
   /** The title on the screen. Steps of one kind share a title. */
@@ -176,6 +178,8 @@ const closed = entrySchema('closed', {
   remember: text.optional(),
   /** Set if the final check has proved that containers can talk. */
   proved: z.boolean().optional(),
+  /** The applications that have ended during the change, and held nothing up. */
+  ended: text.optional(),
   /** What the final check could not look at or prove, as sentences. */
   notChecked: z.array(text).optional(),
   /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */

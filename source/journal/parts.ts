@@ -11,6 +11,7 @@ export type MessageField =
   | 'remaining'
   | 'next'
   | 'remember'
+  | 'ended'
   | 'undo';
 
 /** Returns the `parts` of a log entry whose fields have these messages. */

@@ -36,6 +36,7 @@ import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
 import libWrite from './scripts/lib/write.sh' with { type: 'text' };
 import linkLog from './scripts/link-log.sh' with { type: 'text' };
 import lockFence from './scripts/lock/fence.sh' with { type: 'text' };
+import lockKeepList from './scripts/lock/keep-list.sh' with { type: 'text' };
 import lockLease from './scripts/lock/lease.sh' with { type: 'text' };
 import lockLeaseLaunch from './scripts/lock/lease-launch.sh' with { type: 'text' };
 import lockRead from './scripts/lock/read.sh' with { type: 'text' };
@@ -188,6 +189,7 @@ export const scripts = {
   lockLeaseLaunch: assemble(lockLeaseLaunch),
   lockRead: assemble(lockRead),
   lockReadNotice: assemble(lockReadNotice),
+  lockKeepList: assemble(lockKeepList),
   lockRelease: assemble(lockRelease),
   lockSwap: assemble(lockSwap),
   probeExtended: assemble(probeExtended),

@@ -117,15 +117,15 @@ export const plants = {
   },
   // A replica counts as back as soon as its container runs.
   'no-health-wait': {
-    file: 'source/change/applications/assess.ts',
-    right: "before.wasHealthy && state.health !== 'none'",
+    file: 'source/change/applications/compare.ts',
+    right: 'hasHealthCheck(container) && (before.hasCheck || container.id !== before.id)',
     wrong: 'false',
   },
   // A unit that has failed passes for a job that has ended.
   'failed-unit-ignored': {
-    file: 'source/change/applications/endings.ts',
-    right: 'if (wasDownBefore && !wasTakenDown) return true;',
-    wrong: "if (active === 'failed') return true;",
+    file: 'source/change/applications/compare.ts',
+    right: 'const { active, sub, activeAt, isQueued, load } = unit;',
+    wrong: "const { active, sub, activeAt, isQueued, load } = unit; if (active === 'failed') return ENDED;",
   },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {

@@ -4,10 +4,13 @@ import { changePage } from '../../source/change/describe/record.ts';
 import { unpassedNote } from '../../source/change/describe/task-outcome.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { buildTasks } from '../../source/change/engine/tasks.ts';
+import { loggedDowntimes, loggedOutages } from '../../source/change/history/log-reader.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import { Service } from '../../source/demo/machine/service.ts';
 import { runReplica } from '../../source/demo/workload.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
-import { addresses, begin, changeTest } from '../support/change/change-test.ts';
+import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
 import type { MemorySite } from '../support/change/memory-site.ts';
 import { memoryTest } from '../support/change/memory-test.ts';
@@ -81,6 +84,51 @@ describe('in simulated time', () => {
     await site.demo.faults.run('mend-app h1');
     expect((await drive(change, careless)).how).toBe('finished');
   });
+
+  it('stops nothing if a replica has failed just before the answer, and asks about it only once', async () => {
+    const [site, change] = [await open(), await restartAll()];
+    const confirmationId = await asked(change, `stop:${h1}`);
+    site.demo.testbed.machine('h3').services[0]?.stop();
+    change.send({ kind: 'confirmed', confirmationId, group: true });
+    await untilShown(change, /^1 warning.*shop.service on h3 is not running/s);
+    expect(site.done).toEqual([]);
+    change.send({ kind: 'acknowledged', check: 'newly-out' });
+    expect((await drive(change, { confirmsGroups: true })).how).toBe('finished');
+  });
+
+  it.each([
+    ['with every list and downtime', false, /^done/],
+    ['and says so if a host has lost its list', true, /Whether the containers on h1 came back is not known/],
+  ])(
+    'is resumed by a colleague on a site that is too large for the lock, %s',
+    async (_, losesList, ending) => {
+      const site = await openSite({ peers: 3 });
+      const { peers } = site.demo.testbed;
+      for (const { world, host, services } of peers)
+        for (let n = 0; n < 50; n++) services.push(new Service(world, host, `billing-api${n}`));
+      const all = peers.flatMap(({ services }) => services);
+      for (const service of all) service.start();
+      await eventually(() => expect(all.every(({ checks }) => checks[0]?.hasPassed)).toBe(true));
+      const anna = openConsole();
+      const first = await begin(anna, { kind: 'restart-all', target: null, reason: '' });
+      await confirm(first, `stop:${h1}`);
+      await confirm(first, `stop:${h2}`);
+      await untilShown(first, /^waiting/);
+      await anna.close();
+      if (losesList) peers[0]?.files.remove(`${hostPaths.stateDir}/applications`);
+
+      const change = await resume(openConsole('ben'));
+      await drive(change, losesList ? careless : { confirmsGroups: true });
+      const { log } = change.snapshot();
+      expect(screenOf(change)).toMatch(ending);
+      expect(loggedOutages(log)).toHaveLength(3);
+      expect(loggedDowntimes(log).filter(({ seconds }) => seconds)).toHaveLength(losesList ? 200 : 300);
+      // The list of a host is logged again only when it has changed.
+      expect(
+        log.filter((entry) => entry.kind === 'arrived' && `applications:${h1}` in entry.notes).length,
+      ).toBeLessThan(3);
+    },
+  );
 
   it('starts the units that a maintenance has left stopped when it was given up', async () => {
     const site = await open();

@@ -10,31 +10,42 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 
-// A host's baseline is what ran there when the change last stopped weave, on that host or another. It is in the lock
-// record, so that whoever resumes waits for the same.
+// A host's baseline is what ran there at the pre-check, or when the change last stopped weave on any host. It is saved
+// state, so that whoever resumes waits for the same.
 
 const MARKS = [
   'expected',
-  'owed', // An earlier stop took it down.
-  'back',
-  'waived', // A person has decided to go on without it.
-  'broken', // It failed before the stop.
+  'broken', // It had failed before the stop.
+  'owed', // It is not back from an earlier stop.
+  'waived', // How 0.7.0 has stored an owed one that a person went on without.
 ] as const;
 
-/** A unit or a container that a change waits for. */
-export type Application = { readonly mark: (typeof MARKS)[number] } & (
-  | { readonly kind: 'unit'; readonly name: string }
-  | (ContainerRef & {
-      readonly kind: 'container';
-      readonly wasHealthy: boolean;
-      readonly wasAttached: boolean;
-    })
-);
+/** Whether an application may end: a `job` may, a `service` may not, and of a `new` one only its ending can tell. */
+export type Role = 'service' | 'new' | 'job';
 
-export const isAwaited = ({ mark }: Application): boolean => mark === 'expected' || mark === 'owed';
+type Listed = { readonly name: string; readonly mark: (typeof MARKS)[number]; readonly role: Role };
 
-/** Where weave was stopped: on this host within a `job`, on this host for an `open` time, or `elsewhere`. */
+export type Attachment = Pick<Container, 'method' | 'addresses'>;
+
+export type ListedContainer = Listed &
+  ContainerRef & {
+    readonly kind: 'container';
+    readonly hasCheck: boolean;
+    readonly attachment: Attachment | null;
+    readonly aliases: readonly string[];
+  };
+
+export type Application = (Listed & { readonly kind: 'unit' }) | ListedContainer;
+
+export const isOwed = ({ mark }: Application): boolean => mark === 'owed' || mark === 'waived';
+
+export const isContainer = (application: Application) => application.kind === 'container';
+
+/** Whose turn it is: this host's, whose weave is stopped within a `job` or for an `open` time, or one `elsewhere`. */
 const STOPS = ['job', 'open', 'elsewhere'] as const;
+
+/** The `backAt` of the pre-check's baseline, for which any health check is recent enough. */
+export const NEVER_STOPPED = 0;
 
 /** Times are by the host's clock, in ms since 1970. */
 export type Baseline = {
@@ -42,64 +53,120 @@ export type Baseline = {
   readonly stoppedAt: number;
   /** When weave was proved to be back. Null until then. */
   readonly backAt: number | null;
-  /** Null if the lock record had no room for them. */
-  readonly applications: readonly Application[] | null;
+  readonly applications: readonly Application[];
+  /** Set if Docker didn't answer at the host's stop, or if the list was lost on its way to this console. */
+  readonly isPartial: boolean;
 };
 
-const baselineState = defineState({
-  /** The words `STOP STOPPED-AT BACK-AT`. */
+export const baselineState = defineState({
+  /** The words `STOP STOPPED-AT BACK-AT [partial]`. */
   head: listField('baseline'),
-  /** Lines of `MARK UNIT`, or of `MARK ID NAME UNIT TRAITS`. */
+  /** Lines of `MARK UNIT ROLE`, or of `MARK ID NAME UNIT TRAITS ROLE METHOD ADDRESS,... ALIAS...`. */
   lines: listField('applications'),
+  /** Releases up to 0.7.0 know plain containers only from these lines of `ID NAME METHOD ADDRESS,...`. */
+  attached: listField('attached'),
+  attachedCount: numberField('attached-count'),
 });
 
+const NONE = '-';
+/** A container may have hundreds of added names, and any of them tells its replacement. */
+const MAX_ALIASES = 3;
+
+const formatAttachment = (attachment: Attachment | null): string =>
+  `${attachment?.method ?? NONE} ${attachment?.addresses.join() || NONE}`;
+
 function formatApplication(application: Application): string {
-  if (application.kind === 'unit') return `${application.mark} ${application.name}`;
-  const traits = `${application.wasHealthy ? 'h' : '-'}${application.wasAttached ? 'a' : '-'}`;
-  return `${application.mark} ${formatContainerRef(application)} ${traits}`;
+  const { mark, name, role } = application;
+  if (application.kind === 'unit') return `${mark} ${name} ${role}`;
+  const { hasCheck, attachment, aliases } = application;
+  const traits = `${hasCheck ? 'h' : NONE}${attachment ? 'a' : NONE}`;
+  const words = [mark, formatContainerRef(application), traits, role, formatAttachment(attachment)];
+  return [...words, ...aliases.slice(0, MAX_ALIASES)].join(' ');
 }
 
-const parseApplications = memoize((lines: readonly string[]) =>
-  lines.flatMap((line): readonly Application[] => {
-    const [word, id = '', name, unit, traits = 'ha'] = line.split(' ');
-    const mark = MARKS.find((candidate) => candidate === word) ?? 'expected';
-    if (isUnitName(id)) return [{ kind: 'unit', mark, name: id }];
-    return parseContainerRef(id, name, unit).map((container) => ({
-      ...container,
-      kind: 'container',
-      mark,
-      wasHealthy: traits.includes('h'),
-      wasAttached: traits.includes('a'),
-    }));
-  }),
+const parseRole = (word?: string): Role => (word === 'new' || word === 'job' ? word : 'service');
+
+function parseApplication(line: string, attached: readonly Container[]): readonly Application[] {
+  const [word, id = '', ...rest] = line.split(' ');
+  const mark = MARKS.find((candidate) => candidate === word) ?? 'expected';
+  if (isUnitName(id)) return [{ kind: 'unit', mark, name: id, role: parseRole(rest[0]) }];
+  const [name, unit, traits = 'ha', role, method = 'proxy', addresses = NONE, ...aliases] = rest;
+  const [own = null] = [parseSavedContainer(`${id} ${name} ${method} ${addresses}`)].flat();
+  return parseContainerRef(id, name, unit).map((container) => ({
+    ...container,
+    kind: 'container',
+    mark,
+    role: parseRole(role),
+    hasCheck: traits.includes('h'),
+    attachment: traits.includes('a') ? (attached.find((one) => one.id === id) ?? own) : null,
+    aliases,
+  }));
+}
+
+const NO_LINES: readonly string[] = [];
+
+const parseApplications = memoize(
+  (lines: readonly string[], attachedLines: readonly string[], stop: Baseline['stop']) => {
+    const attached = attachedLines.flatMap(parseSavedContainer);
+    const mark = stop === 'elsewhere' ? 'owed' : 'expected';
+    const parse = (all: readonly string[]) => all.flatMap((line) => parseApplication(line, attached));
+    return mergeApplications(
+      parse(lines),
+      parse(attached.map(({ id, name }) => `${mark} ${id} ${name} - -a`)),
+    );
+  },
 );
 
 /** Returns the baseline of a host; null if the change has none there. */
 export function savedBaseline(saved: SavedState, id: HostAddress): Baseline | null {
-  const { head, lines } = baselineState.read(saved, id);
-  if (head === undefined) return null;
+  const { head, lines, attached, attachedCount = 0 } = baselineState.read(saved, id);
+  if (head === undefined && attachedCount === 0) return null;
+  const [word, stoppedAt, backAt, partial] = head ?? [];
+  const stop = STOPS.find((candidate) => candidate === word) ?? 'open';
   return {
-    stop: STOPS.find((stop) => stop === head[0]) ?? 'open',
-    stoppedAt: parseInteger(head[1]) ?? 0,
-    backAt: parseInteger(head[2]),
-    applications: lines ? parseApplications(lines) : null,
+    stop,
+    stoppedAt: parseInteger(stoppedAt) ?? 0,
+    backAt: parseInteger(backAt),
+    applications: parseApplications(lines ?? NO_LINES, attached ?? NO_LINES, stop),
+    isPartial: Boolean(partial || (head && !lines) || (attachedCount !== 0 && !attached)),
   };
 }
 
-export const saveBaseline = (
-  { stop, stoppedAt, backAt, applications }: Baseline,
-  id: HostAddress,
-): SavedState =>
-  baselineState.write(
-    { head: [stop, `${stoppedAt}`, `${backAt ?? '-'}`], lines: applications?.map(formatApplication) },
+/** Returns the containers that a stop on their own host has taken off the network, until they are seen back. */
+const cutOffContainers = ({ stop, applications }: Baseline): readonly ListedContainer[] =>
+  applications.filter(isContainer).filter((one) => one.attachment && (stop !== 'elsewhere' || isOwed(one)));
+
+export function saveBaseline(baseline: Baseline, id: HostAddress): SavedState {
+  const { stop, stoppedAt, backAt, applications, isPartial } = baseline;
+  const attached = cutOffContainers(baseline).map(
+    (one) => `${one.id} ${one.name} ${formatAttachment(one.attachment)}`,
+  );
+  return baselineState.write(
+    {
+      head: [stop, `${stoppedAt}`, `${backAt ?? NONE}`, ...(isPartial ? ['partial'] : [])],
+      lines: applications.map(formatApplication),
+      attached,
+      attachedCount: attached.length,
+    },
     id,
   );
+}
+
+/** Whether the change has stopped weave on this host, and has yet to see its applications back. */
+export const isInTurn = (saved: SavedState, id: HostAddress): boolean =>
+  (savedBaseline(saved, id)?.stop ?? 'elsewhere') !== 'elsewhere';
 
 /** Returns the units that ran on a host before the stop. */
 export const expectedUnits = (saved: SavedState, id: HostAddress): readonly string[] =>
   (savedBaseline(saved, id)?.applications ?? []).flatMap(({ kind, name, mark }) =>
     kind === 'unit' && mark !== 'broken' ? name : [],
   );
+
+/** Whether the change has yet to see containers of this host on the weave network again. */
+export function expectsContainers(saved: SavedState, id: HostAddress): boolean {
+  const baseline = savedBaseline(saved, id);
+  return baseline !== null && (baseline.isPartial || cutOffContainers(baseline).length > 0);
+}
 
 /** Returns `first`, and those of `others` that it lacks. */
 export function mergeApplications(
@@ -109,34 +176,3 @@ export function mergeApplications(
   const names = new Set(first.map(({ name, kind }) => `${kind} ${name}`));
   return [...first, ...others.filter(({ name, kind }) => !names.has(`${kind} ${name}`))];
 }
-
-/**
- * How the containers of a stopped host were attached, as lines of `ID NAME METHOD ADDRESS,...`. A `count` without a
- * `list` means that Docker didn't answer at the stop, or that the list was too long for the lock record.
- */
-const attachmentState = defineState({ list: listField('attached'), count: numberField('attached-count') });
-
-const UNKNOWN_COUNT = -1;
-
-export type Attachment = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
-
-/** Returns the containers as saved state. Null says that they are not known. */
-export const saveAttachments = (containers: readonly Attachment[] | null, id: HostAddress): SavedState =>
-  attachmentState.write(
-    {
-      list: containers?.map((one) => [one.id, one.name, one.method, one.addresses.join()].join(' ')),
-      count: containers?.length ?? UNKNOWN_COUNT,
-    },
-    id,
-  );
-
-const parseAttachments = memoize((lines: readonly string[]) => lines.flatMap(parseSavedContainer));
-
-export function savedAttachments(saved: SavedState, id: HostAddress): readonly Attachment[] | undefined {
-  const { list } = attachmentState.read(saved, id);
-  return list && parseAttachments(list);
-}
-
-/** Whether the change has yet to see containers of this host on the weave network again. */
-export const expectsContainers = (saved: SavedState, id: HostAddress): boolean =>
-  (attachmentState.read(saved, id).count ?? 0) !== 0;

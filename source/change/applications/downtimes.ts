@@ -5,13 +5,13 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedDowntime } from '../../journal/outage.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
-import type { AssessedApplication } from './assess.ts';
 import type { Baseline } from './baseline.ts';
+import type { Comparison } from './compare.ts';
 
 // Measures how long each application was away: from the stop of weave until it ran, or was healthy, again.
 
 /** Lines of `NAME SINCE SECONDS`, and then `within` for an upper bound. SECONDS is `-` until it is seen back. */
-const downtimeState = defineState({ lines: listField('downtimes') });
+export const downtimeState = defineState({ lines: listField('downtimes') });
 
 type Downtime = Omit<LoggedDowntime, 'host'> & { readonly since: number };
 
@@ -29,34 +29,43 @@ const savedDowntimes = (saved: SavedState, id: HostAddress): readonly Downtime[]
 const formatDowntime = ({ name, since, seconds, isUpperBound }: Downtime): string =>
   `${name} ${since} ${seconds ?? '-'}${isUpperBound ? ' within' : ''}`;
 
-function withAssessment(
+function withVerdict(
   all: readonly Downtime[],
-  { application: { name, mark }, assessment }: AssessedApplication,
+  { application: { name, role }, current, verdict, isNewcomer }: Comparison,
   { stop, stoppedAt }: Baseline,
 ): readonly Downtime[] {
+  const isDeployment = stop === 'elsewhere' && current !== undefined && current.name !== name;
   const own = all.find((one) => one.name === name && (one.seconds === null || one.since === stoppedAt));
+  const isOpen = own?.seconds === null;
+  if (
+    isNewcomer ||
+    isDeployment ||
+    role === 'job' ||
+    verdict.state === 'ended' ||
+    verdict.state === 'deleted'
+  )
+    return isOpen ? all.filter((one) => one !== own) : all;
   const since = own?.since ?? stoppedAt;
   const replace = (next: Downtime) => (own ? all.map((one) => (one === own ? next : one)) : [...all, next]);
-  if (assessment.state === 'ended') return all.filter((one) => one !== own || one.seconds !== null);
-  if (assessment.state === 'failed' || assessment.state === 'recovering')
+  if (['failed', 'recovering', 'lost'].includes(verdict.state))
     return replace({ name, since, seconds: null });
-  if (assessment.state !== 'back' || mark === 'back') return all;
-  const { isUpperBound } = assessment;
+  if (verdict.uptime === undefined || (own && !isOpen)) return all;
+  const { since: upSince, isUpperBound } = verdict.uptime;
   // On another host, health checks that Docker has forgotten are no sign of an outage.
-  const wasAway = assessment.since > since && (own !== undefined || stop !== 'elsewhere' || !isUpperBound);
+  const wasAway = upSince > since && (isOpen || stop !== 'elsewhere' || !isUpperBound);
   if (!wasAway) return all.filter((one) => one !== own);
-  return replace({ name, since, seconds: Math.ceil((assessment.since - since) / 1000), isUpperBound });
+  return replace({ name, since, seconds: Math.ceil((upSince - since) / 1000), isUpperBound });
 }
 
-/** Returns, as saved state, the downtimes of a host after these assessments. */
+/** Returns, as saved state, the downtimes of a host after this comparison. */
 export function saveDowntimes(
   saved: SavedState,
   id: HostAddress,
   baseline: Baseline,
-  assessed: readonly AssessedApplication[],
+  compared: readonly Comparison[],
 ): SavedState {
   const before = savedDowntimes(saved, id);
-  const after = assessed.reduce((all, one) => withAssessment(all, one, baseline), before);
+  const after = compared.reduce((all, one) => withVerdict(all, one, baseline), before);
   return before.length + after.length === 0
     ? {}
     : downtimeState.write({ lines: after.map(formatDowntime) }, id);

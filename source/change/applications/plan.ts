@@ -1,5 +1,5 @@
-import { listHosts } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { formatDuration, formatTimeout, listHosts } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { ApplicationFacts } from '../../host/applications/application-facts.ts';
 import { findDependents, isFinishedWork } from '../../host/applications/dependents.ts';
 import { findStarters, type Starter } from '../../host/applications/starters.ts';
@@ -26,8 +26,11 @@ import { commandOf, hostAddresses, type Step, stepHosts, stopsWeave } from '../s
 import { DISABLE_STEP_ID } from '../steps/unit.ts';
 import { findAtRisk, restartedHosts } from './additions/at-risk.ts';
 import { describeAtRisk, listSome } from './additions/describe.ts';
-import { applicationsOn, findApplications } from './running.ts';
+import { LONG_INTERVAL } from './health.ts';
+import { listApplications } from './list.ts';
+import { applicationsOn } from './running.ts';
 import { owedUnits, type StoppingChange, typedSystemctl } from './stopped-units.ts';
+import { runningContainers, workloadOn } from './workload.ts';
 
 // What a plan says about the applications, and what it warns of.
 
@@ -41,6 +44,40 @@ function leavingHosts(steps: readonly Step[]): readonly HostAddress[] {
 }
 
 const runningDependents = (facts: ApplicationFacts) => findDependents(facts).stopping.filter(isUp);
+
+/** Returns the containers of a host whose health a change would wait for. */
+export function awaitedHealthChecks(context: CheckContext, id: HostAddress) {
+  const workload = workloadOn(context, id);
+  const awaited = listApplications(workload).flatMap((one) =>
+    one.kind === 'container' && one.hasCheck && one.mark === 'expected' && one.role !== 'job' ? one.id : [],
+  );
+  return runningContainers(workload).filter((one) => awaited.includes(one.id));
+}
+
+const MAX_INTERVALS = 3;
+const HOUR = 3_600_000;
+
+/** Names the health checks that make each turn long, the slowest first. */
+export function describeLongIntervals(
+  context: CheckContext,
+  ids: readonly HostAddress[],
+): readonly Message[] {
+  const slow = ids
+    .flatMap((id) =>
+      awaitedHealthChecks(context, id).map(({ name, checkInterval }) => ({ id, name, checkInterval })),
+    )
+    .filter(({ checkInterval }) => checkInterval > LONG_INTERVAL)
+    .sort((a, b) => b.checkInterval - a.checkInterval);
+  if (slow.length === 0) return [];
+  const named = slow.slice(0, MAX_INTERVALS).map(({ id, name, checkInterval }) => {
+    const format = checkInterval % HOUR === 0 ? formatDuration : formatTimeout;
+    return msg`${name} on ${hostRef(id)} (every ${format(checkInterval)})`;
+  });
+  const rest = slow.length > MAX_INTERVALS ? ` and ${slow.length - MAX_INTERVALS} more` : '';
+  return [
+    msg`Each start is followed by a long wait for the next health check of ${joinMessages(named, ', ')}${rest}. While it waits, s leaves an application out.`,
+  ];
+}
 
 /** Returns the lines of a plan about what stops with weave, what the change brings back, and what it waits for. */
 export function describeApplications(
@@ -91,15 +128,13 @@ export function describeApplications(
     ...describeAtRisk(findAtRisk(steps, context)),
     ...line(
       watched,
-      (_, id) =>
-        findApplications(context, id).filter(
-          (one) => one.kind === 'container' && one.wasHealthy && one.mark === 'expected',
-        ),
+      (_, id) => awaitedHealthChecks(context, id),
       () => 'After each start, the change waits until these containers are healthy',
     ),
+    ...describeLongIntervals(context, watched),
     ...line(
       watched,
-      (_, id) => findApplications(context, id).filter(({ mark }) => mark === 'broken'),
+      (_, id) => listApplications(workloadOn(context, id)).filter(({ mark }) => mark === 'broken'),
       (hosts) => msg`These applications on ${hosts} fail already, so the change doesn't wait for them`,
     ),
   ];
@@ -117,6 +152,11 @@ function gapIssue(context: CheckContext, host: HostAddress, subject: GapSubject,
   return reason && uncheckedFor([{ host, subject, ...reason }]);
 }
 
+function unitsGap(context: CheckContext, host: HostAddress): CheckIssue {
+  const whole = lookUpHost(context, host).facts?.applications;
+  return whole ? gapIssue(context, host, 'units', whole.known ? whole.value.graph : whole) : null;
+}
+
 function restartIssues(
   context: CheckContext,
   host: HostConfig,
@@ -124,13 +164,7 @@ function restartIssues(
 ): readonly CheckIssue[] {
   const id = host.address;
   const facts = applicationsOn(context, id);
-  if (facts === undefined) return [];
-  if (!facts.graph.known)
-    return [
-      warn(
-        msg`Which units on ${hostRef(id)} stop with weave is not known, because ${facts.graph.because}. They would stay stopped.`,
-      ),
-    ];
+  if (!facts?.graph.known) return [unitsGap(context, id)];
   const list = (units: readonly { readonly name: string }[]) =>
     listSome(
       units.map(({ name }) => name),
@@ -166,7 +200,8 @@ const unitsComeBack = (
     (context) =>
       mergeVarying(
         hosts.flatMap((host) => {
-          const containers = applicationsOn(context, host.address)?.containers;
+          const whole = lookUpHost(context, host.address).facts?.applications;
+          const containers = whole?.known ? whole.value.containers : whole;
           return [
             ...(restarted.includes(host.address) ? restartIssues(context, host, change) : []),
             containers ? gapIssue(context, host.address, 'health', containers) : null,
@@ -184,9 +219,9 @@ const OCCASIONS: Readonly<Record<Starter['when'], string>> = {
 
 function starterIssue(context: CheckContext, id: HostAddress, occasion: 'pause' | 'removal'): CheckIssue {
   const facts = applicationsOn(context, id);
-  if (facts === undefined) return null;
+  if (facts === undefined) return unitsGap(context, id);
   const starters = findStarters(facts, occasion);
-  if (starters.length === 0) return gapIssue(context, id, 'units', facts.graph);
+  if (starters.length === 0) return unitsGap(context, id);
   const names = listSome(
     starters.map(({ name, when }) => `${name} ${OCCASIONS[when]}`),
     MAX_NAMED,

@@ -1,4 +1,3 @@
-import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { changeState, type SavedState, saveEach } from '../saved-state.ts';
@@ -12,20 +11,16 @@ import {
   startsWeave,
   stepHosts,
   stopsWeave,
-  trafficOf,
 } from '../steps/step.ts';
 import { findAtRisk, restartedHosts } from './additions/at-risk.ts';
 import { warnOfLeftovers } from './additions/leftovers.ts';
 import { additionsState, NOT_CAPTURED_YET, restoresAdditions } from './additions/saved-additions.ts';
 import { warnOfUnrestorable } from './additions/unrestorable.ts';
-import { captureWatchedHosts, hasApplications, keepingOnHosts, savingBaselines } from './capture.ts';
-import { applicationChecks } from './plan.ts';
+import { keepingOnHosts } from './capture.ts';
 import { restoreStep, stateAfterRestore } from './restore.ts';
 import { restoresUnits, type StoppingChange, unitState, unitsToRestore } from './stopped-units.ts';
-import { awaitingApplications } from './wait.ts';
 
-// Makes every change that stops weave look after the applications: what a host must have again afterwards. These are
-// its containers and their health, the units that stop with weave, and its added names and addresses.
+// Makes every change that stops weave bring back the units that stop with it, and its added names and addresses.
 
 const needsRestore = (saved: SavedState, id: HostAddress): boolean =>
   restoresAdditions(saved, id) || restoresUnits(saved, id);
@@ -98,39 +93,6 @@ export const withRestoreSteps = (
     return withRestoreAfterStart(stop, index);
   });
 };
-
-/**
- * Returns the steps of a change, extended to wait for the applications: after each start, before the next stop, and at
- * the end. The steps must have their jobs and traffic tests already.
- */
-export function withApplicationChecks(
-  steps: readonly Step[],
-  saved: SavedState,
-  hosts: readonly HostConfig[],
-  change: StoppingChange,
-): readonly Step[] {
-  const peers = hostAddresses(hosts);
-  const [first, ...rest] = steps;
-  if (first === undefined) return [];
-  const preCheck = {
-    ...first,
-    preconditions: [...first.preconditions, ...applicationChecks(steps, hosts, change)],
-  };
-  if (restartedHosts(steps).length === 0) return [preCheck, ...rest];
-  const wasReset = steps.some((step) => commandOf(step)?.weave === 'resets');
-  const awaiting = (step: Step) => awaitingApplications(step, peers, saved, wasReset);
-  const later = rest.map((step) => {
-    if (stopsWeave(step)) {
-      // A restart of several at once is no turn, and may be the rollback for an application that has failed.
-      return savingBaselines(startsWeave(step) ? step : awaiting(step), peers, saved, change);
-    }
-    const started = trafficOf(step)?.only;
-    if (started !== undefined && hasApplications(saved))
-      return awaiting({ ...step, title: msg`Test traffic and applications of ${hostRef(started)}` });
-    return started !== undefined || step.id === FINAL_CHECK_ID ? awaiting(step) : step;
-  });
-  return [alsoSaving(preCheck, (context) => captureWatchedHosts(context, peers)), ...later];
-}
 
 /** Returns the state that plans a restore for each host that would lose units or additions, and has none planned yet. */
 const noteHostsToRestore = (

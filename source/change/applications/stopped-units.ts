@@ -13,7 +13,8 @@ import { quote } from '../../remote/quote.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
-import { applicationsOn, containerStatesOn, markOfUnit, readingTime, unitOn } from './running.ts';
+import { unitFault } from './health.ts';
+import { applicationsOn, containerStatesOn, readingTime, unitOn } from './running.ts';
 
 // The host notes in a file which units its stop of weave takes down, and starts them from there. So it needs no console
 // for that, and a later change can finish the work of one that was given up.
@@ -53,7 +54,7 @@ export function owedUnits(
   const lookUp = (names: readonly string[]) => names.flatMap((name) => unitOn(context, id, name) ?? []);
   const isOwn = writer === change.id || change.isWayBack;
   const services = isOwn ? lookUp(started).filter((unit) => !isBatchJob(unit)) : [];
-  const failed = services.filter((unit) => markOfUnit(unit, readingTime(context, id)) === 'broken');
+  const failed = services.filter((unit) => unitFault(unit, readingTime(context, id)) !== null);
   const heldBack = services.filter(
     (unit) => !isUp(unit) && failed.some(({ stops }) => stops.includes(unit.name)),
   );

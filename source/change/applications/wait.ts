@@ -1,6 +1,5 @@
-import { endSentence } from '../../base/text/formatting.ts';
-import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
-import type { Millis } from '../../base/time.ts';
+import { listNames, plural } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   type AwaitedApplication,
@@ -8,152 +7,148 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
+  check,
   checkOn,
   inconclusive,
   mergeIssues,
+  warn,
   withCommands,
 } from '../checks/check.ts';
-import { checkHostFacts, withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import { type SavedState, saveEach } from '../saved-state.ts';
-import { type Step, stopsWeave } from '../steps/step.ts';
-import { type Absence, type AssessedApplication, assessApplications, isAbsence } from './assess.ts';
-import {
-  type Application,
-  expectedUnits,
-  expectsContainers,
-  isAwaited,
-  saveBaseline,
-  savedBaseline,
-} from './baseline.ts';
-import { saveDowntimes } from './downtimes.ts';
-import { applicationsOn, hostTime } from './running.ts';
+import { checkHostFacts } from '../checks/host-lookup.ts';
+import type { SavedState } from '../saved-state.ts';
+import { expectedUnits, isContainer, savedBaseline } from './baseline.ts';
+import { isWaived, saveDecision } from './decisions.ts';
+import { containerFault } from './health.ts';
+import { explain, findMissing, type Missing } from './missing.ts';
+import { nameStem, runningContainers, workloadOn } from './workload.ts';
 
-// Makes a step wait until the applications of every baseline are back.
+// The two checks that act on the comparison: one waits for what may come back, and one asks about what won't.
 
-type Missing = { readonly application: Application; readonly absence: Absence };
+export type Watch = {
+  readonly hosts: readonly HostAddress[];
+  /** Returns those of them that matter to the step now. */
+  readonly hostsIn: (context: CheckContext) => readonly HostAddress[];
+  readonly resetHosts: readonly HostAddress[];
+};
 
-/** Returns the applications that are not back. A unit that is down stands for its containers. */
-function findMissing(
-  context: CheckContext,
-  id: HostAddress,
-  wasReset: boolean,
-  isWaived: boolean,
-): readonly Missing[] {
-  const all = assessApplications(context, id, wasReset).flatMap(({ application, assessment: absence }) =>
-    isAbsence(absence) && (application.mark === 'waived') === isWaived ? { application, absence } : [],
-  );
-  const isDown = (unit: string | null) =>
-    all.some(({ application }) => application.kind === 'unit' && application.name === unit);
-  return all.filter(({ application }) => application.kind === 'unit' || !isDown(application.unit));
+function waitingIssue(context: CheckContext, missing: Missing, { resetHosts }: Watch): CheckIssue {
+  const {
+    host,
+    application,
+    verdict: { state, dueIn },
+  } = missing;
+  const { sentence, commands } = explain(context, missing, resetHosts);
+  const dueAt = dueIn === undefined ? undefined : (context.readings.get(host)?.at ?? context.now) + dueIn;
+  return {
+    ...withCommands((state === 'unknown' ? inconclusive : block)(sentence), host, commands),
+    awaited: {
+      host,
+      name: application.name,
+      hasFailed: state === 'failed',
+      dueAt,
+      seemsWell: state === 'unproved',
+    },
+  };
 }
 
-const describe = ({ application: { kind, name }, absence }: Missing, id: HostAddress): Message =>
-  endSentence(msg`The ${kind} ${name} on ${hostRef(id)} ${absence.says}`);
-
-function issuesOn(context: CheckContext, id: HostAddress, wasReset: boolean): readonly CheckIssue[] {
-  if (savedBaseline(context.saved, id)?.applications === null) {
-    const text = msg`The lock had no room for the applications of ${hostRef(id)}, so this console doesn't know them. Check them there.`;
-    return [{ ...inconclusive(text), awaited: { host: id, name: null, hasFailed: true } }];
-  }
-  return findMissing(context, id, wasReset, false).map((missing) => {
-    const { state, commands = [] } = missing.absence;
-    const result = (state === 'unknown' ? inconclusive : block)(describe(missing, id));
-    return {
-      ...withCommands(result, id, commands),
-      awaited: { host: id, name: missing.application.name, hasFailed: state === 'failed' },
-    };
-  });
-}
-
-const applicationsAreBack = (saved: SavedState, ids: readonly HostAddress[], wasReset: boolean): Check =>
+export const applicationsAreBack = (saved: SavedState, watch: Watch): Check =>
   checkOn(
-    ids.map((host) => ({ host, extraFacts: ['applications'], units: expectedUnits(saved, host) })),
+    watch.hosts.map((host) => ({ host, extraFacts: ['applications'], units: expectedUnits(saved, host) })),
     'applications-back',
     'All that ran, or was healthy, before is so again',
     (context) =>
       mergeIssues(
-        ids.map((id) => checkHostFacts(context, id, () => mergeIssues(issuesOn(context, id, wasReset)))),
+        watch.hostsIn(context).map((id) =>
+          checkHostFacts(context, id, () =>
+            mergeIssues(
+              findMissing(context, id)
+                .filter(({ response }) => response === 'wait')
+                .map((missing) => waitingIssue(context, missing, watch)),
+            ),
+          ),
+        ),
       ),
   );
 
-function withNewMark({ application, assessment: { state } }: AssessedApplication): Application | readonly [] {
-  if (state === 'ended') return [];
-  if (state === 'back') return { ...application, mark: 'back' };
-  return application.mark === 'back' && state !== 'unknown'
-    ? { ...application, mark: 'expected' }
-    : application;
+/** How many containers a question describes. The end of the change lists all. */
+const MAX_DESCRIBED = 4;
+
+export const describeLoss = (lost: readonly Missing[], id: HostAddress): Message =>
+  msg`${plural(lost.length, 'container')} on ${hostRef(id)} did not come back.`;
+
+function lossIssue(context: CheckContext, id: HostAddress, lost: readonly Missing[], { resetHosts }: Watch) {
+  if (lost.length === 0) return null;
+  const described = lost
+    .slice(0, MAX_DESCRIBED)
+    .map((one) => ({ name: one.application.name, ...explain(context, one, resetHosts) }));
+  const states = described.map(({ name, says }) => `${name} ${says}.`).join(' ');
+  const others = lost.slice(MAX_DESCRIBED).map(({ application }) => application.name);
+  const rest =
+    others.length > 0 ? ` The end of the change also has the commands for ${listNames(others)}.` : '';
+  return withCommands(
+    warn(msg`${describeLoss(lost, id)} ${states}${rest}`),
+    id,
+    described.flatMap(({ commands }) => commands),
+  );
 }
 
-/** Returns, as saved state, that weave is back, and what a reading since `since` shows of the applications. */
-function observeHost(context: CheckContext, id: HostAddress, since: Millis): SavedState {
-  const before = savedBaseline(context.saved, id);
-  if (before === null) return {};
-  const baseline = { ...before, backAt: before.backAt ?? hostTime(context, id) };
-  const isRead = (context.readings.get(id)?.at ?? 0) >= since && applicationsOn(context, id) !== undefined;
-  if (!isRead || baseline.applications === null) return saveBaseline(baseline, id);
-  // A reset changes only the advice.
-  const assessed = assessApplications(context, id, false);
-  const broken = baseline.applications.filter(({ mark }) => mark === 'broken');
-  return {
-    ...saveBaseline({ ...baseline, applications: [...assessed.flatMap(withNewMark), ...broken] }, id),
-    ...saveDowntimes(context.saved, id, baseline, assessed),
-  };
-}
-
-/**
- * Makes a step wait for the applications on `peers`. A stop waits only for those of an earlier turn, which may have
- * failed while its question was open.
- */
-export function awaitingApplications(
-  step: Step,
-  peers: readonly HostAddress[],
-  saved: SavedState,
-  wasReset: boolean,
-): Step {
-  const ids = withoutLeftOutHosts({ saved }, peers).filter((id) => {
-    const baseline = savedBaseline(saved, id);
-    if (baseline === null || (stopsWeave(step) && baseline.backAt === null)) return false;
-    return (
-      baseline.applications?.length !== 0 || baseline.stop === 'elsewhere' || expectsContainers(saved, id)
-    );
-  });
-  if (ids.length === 0) return step;
-  // A pause that frees the lock would forget what is missing.
-  const isOpen = ids.some((id) => savedBaseline(saved, id)?.applications?.some(isAwaited));
-  return {
-    ...step,
-    ...(isOpen && { abandon: { ...step.abandon, safe: undefined } }),
-    preconditions: [...step.preconditions, applicationsAreBack(saved, ids, wasReset)],
-    observe: (context, since) => saveEach(ids, (id) => observeHost(context, id, since)),
-  };
-}
-
-/** Returns, as saved state, the decision to go on without these applications, and without the containers of these units. */
-export const waiveApplications = (saved: SavedState, awaited: readonly AwaitedApplication[]): SavedState =>
-  saveEach([...new Set(awaited.map(({ host }) => host))], (id) => {
-    const baseline = savedBaseline(saved, id);
-    const isChosen = (wanted: string | null) =>
-      wanted !== null && awaited.some(({ host, name }) => host === id && name === wanted);
-    const applications = (baseline?.applications ?? []).map(
-      (one): Application =>
-        isChosen(one.name) || (one.kind === 'container' && isChosen(one.unit))
-          ? { ...one, mark: 'waived' }
-          : one,
-    );
-    return baseline ? saveBaseline({ ...baseline, applications }, id) : {};
-  });
-
-/** Describes the applications of a host that are still not back at the end of a change, with the commands for them. */
-export const describeMissingApplications = (
+function deletionIssue(
   context: CheckContext,
   id: HostAddress,
-  wasReset: boolean,
-): readonly Message[] =>
-  [false, true]
-    .flatMap((isWaived) => (applicationsOn(context, id) ? findMissing(context, id, wasReset, isWaived) : []))
-    .map((missing) => {
-      const { commands = [] } = missing.absence;
-      return commands.length === 0
-        ? describe(missing, id)
-        : msg`${describe(missing, id)} Run there:${commandLines(commands)}`;
-    });
+  deleted: readonly Missing[],
+  { hosts }: Watch,
+) {
+  if (deleted.length === 0) return null;
+  const gone = deleted.map(({ application }) => application);
+  const names = new Set(
+    gone.flatMap((one) => [nameStem(one.name), ...(isContainer(one) ? one.aliases : [])]),
+  );
+  const serving = hosts.flatMap((host) => {
+    const workload = workloadOn(context, host);
+    return runningContainers(workload)
+      .filter((one) => [nameStem(one.name), ...one.aliases].some((name) => names.has(name)))
+      .filter((one) => one.health !== 'starting' && containerFault(one, workload.now) === null)
+      .map(({ name }) => msg`${name} on ${hostRef(host)}`);
+  });
+  const more = serving.length > MAX_DESCRIBED ? ` and ${serving.length - MAX_DESCRIBED} more` : '';
+  const left =
+    serving.length > 0
+      ? msg`Under the same name or service, these still serve: ${joinMessages(serving.slice(0, MAX_DESCRIBED), ', ')}${more}.`
+      : 'Nothing else serves under the same name or service.';
+  return warn(
+    msg`${listNames(gone.map(({ name }) => name))} on ${hostRef(id)} ${gone.length === 1 ? 'was' : 'were'} deleted, but not by this change. ${left} Accept if that was intended.`,
+  );
+}
+
+/** The name under which a person goes on without a host's list. */
+export const WHOLE_LIST = '*';
+
+export const describePartialList = (id: HostAddress): Message =>
+  msg`Whether the containers on ${hostRef(id)} came back is not known. Check with weave ps there.`;
+
+export const nothingIsGone = (watch: Watch): Check =>
+  check('containers-back', 'No container is missing', (context) =>
+    mergeIssues(
+      watch.hostsIn(context).flatMap((id) => {
+        const asked = findMissing(context, id).filter(({ response }) => response === 'ask');
+        const { lost = [], deleted = [] } = Object.groupBy(asked, ({ verdict }) => verdict.state);
+        const isPartial =
+          savedBaseline(context.saved, id)?.isPartial && !isWaived(context.saved, id, WHOLE_LIST);
+        return [
+          lossIssue(context, id, lost, watch),
+          deletionIssue(context, id, deleted, watch),
+          isPartial ? warn(describePartialList(id)) : null,
+        ];
+      }),
+    ),
+  );
+
+/** Returns, as saved state, the decision to go on without these. One that seems well still warns if it fails later. */
+export const waiveApplications = (saved: SavedState, awaited: readonly AwaitedApplication[]): SavedState => ({
+  ...saveDecision(saved, 'waived', awaited),
+  ...saveDecision(
+    saved,
+    'accepted',
+    awaited.filter(({ seemsWell }) => !seemsWell),
+  ),
+});

@@ -61,11 +61,15 @@ export const isOnlyPlanned = (context: CheckContext): boolean => context.unlocke
  */
 export type CheckLevel = 'pass' | 'unchecked' | 'warn' | 'block' | 'unknown';
 
-/** An application that a step waits for. Without a `name`, it stands for all on its host. */
+/** An application that a step waits for. */
 export type AwaitedApplication = {
   readonly host: HostAddress;
-  readonly name: string | null;
+  readonly name: string;
   readonly hasFailed: boolean;
+  /** Set if nothing is wrong with it, and only its proof is still to come. */
+  readonly seemsWell?: boolean;
+  /** When its next health check is due. */
+  readonly dueAt?: Millis;
 };
 
 /** Gaps in the facts of hosts, and sentences about anything else that was not checked. */

@@ -19,6 +19,9 @@ const DETAILS_AFTER: Millis = 2_000;
 function checkingText(run: Run, step: Step): Message {
   if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
   if (run.at === 0) return 'Checking all hosts once more before the first step.';
+  const phase = run.phases[run.at];
+  if (phase?.phase === 'checking' && phase.answer)
+    return 'Checking that nothing has failed while the question was open. The step then begins.';
   if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
   const title = currentTask(run)?.title ?? step.title;
   if (step.job && !beginsJob(step)) return msg`Checking what the host has done: ${lowerFirst(title)}`;

@@ -65,6 +65,7 @@ export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): rea
     ['No majority', missingHostsNote],
     ...record.outages.map((text): LabeledValue => ['Outage', text]),
     ...record.downtimes.map((text): LabeledValue => ['Downtime', text]),
+    ['Ended', record.endedApplications],
     ...progress,
     ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
     ...record.remaining.map((text): LabeledValue => ['Left out', text]),

@@ -25,16 +25,45 @@ const MAX_SHOWN = 5;
 /** After this time, a person should have a look. The change still goes on by itself. */
 const USUAL_WAIT: Millis = 300_000;
 
-/** Returns what the current step waits for, the failed ones first. */
+/** Returns what the current step waits for, the failed ones first, and then those that will take longest. */
 const currentResults = (run: Run) =>
   waitingResults(currentUnresolvedChecks(run)).toSorted(
-    (a, b) => Number(b.awaited.hasFailed) - Number(a.awaited.hasFailed),
+    (a, b) =>
+      Number(b.awaited.hasFailed) - Number(a.awaited.hasFailed) ||
+      (b.awaited.dueAt ?? 0) - (a.awaited.dueAt ?? 0),
   );
 
 /** Returns what a person would go on without: the applications that have failed, or else all that the step waits for. */
 export function applicationsInTheWay(run: Run): readonly AwaitedApplication[] {
   const all = currentResults(run).map(({ awaited }) => awaited);
   return all[0]?.hasFailed ? all.filter(({ hasFailed }) => hasFailed) : all;
+}
+
+/** Returns what a person can choose to go on without: the worst application, all that are in the way, or any other. */
+export function waiverChoices(run: Run): readonly (readonly AwaitedApplication[])[] {
+  const [first, ...others] = currentResults(run).map(({ awaited }) => [awaited]);
+  const all = applicationsInTheWay(run);
+  return first ? [first, ...(all.length > 1 ? [all] : []), ...others] : [];
+}
+
+const timeToCheck = ({ context }: Run, { dueAt = 0 }: AwaitedApplication): Millis =>
+  dueAt - (context?.now ?? dueAt);
+
+/** A check that is due sooner needs no mention. */
+const SOON: Millis = 15_000;
+
+const withLateCheck = (run: Run, text: Message, awaited: AwaitedApplication): Message =>
+  timeToCheck(run, awaited) > SOON
+    ? msg`${text} Its next check is due in ${formatDuration(timeToCheck(run, awaited))}.`
+    : text;
+
+function describeDueChecks(run: Run, awaited: readonly AwaitedApplication[]): Message {
+  const named = awaited.slice(0, MAX_SHOWN).map((one) => {
+    const left = timeToCheck(run, one);
+    return msg`${one.name} on ${hostRef(one.host)} ${left < 1_000 ? 'now' : `in ${formatDuration(left)}`}`;
+  });
+  const rest = awaited.length > MAX_SHOWN ? `, and ${awaited.length - MAX_SHOWN} more` : '';
+  return msg`The next health check is due for ${joinMessages(named, ', ')}${rest}.`;
 }
 
 const hasStopsLeft = (run: Run): boolean => allSteps(run).slice(run.at).some(stopsWeave);
@@ -51,20 +80,36 @@ export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel |
   const [first] = results;
   if (first === undefined) return null;
   const { hasFailed } = first.awaited;
-  const shown = results.slice(0, hasFailed ? 3 : MAX_SHOWN);
+  const { due = [], away = [] } = Object.groupBy(results, ({ awaited }) =>
+    awaited.seemsWell && awaited.dueAt !== undefined ? 'due' : 'away',
+  );
+  const shown = away.slice(0, hasFailed ? 3 : MAX_SHOWN);
   const rows = shown.flatMap(({ because, details, awaited }, index) => [
-    awaited.hasFailed ? indentedLine(because, 'critical', '✖ ') : indentedLine(because, 'plain', '◐ '),
+    awaited.hasFailed
+      ? indentedLine(because, 'critical', '✖ ')
+      : indentedLine(withLateCheck(run, because, awaited), 'plain', '◐ '),
     ...(index === 0 ? detailLines(details) : []),
   ]);
-  if (results.length > shown.length) rows.push(indentedLine(`And ${results.length - shown.length} more.`));
+  if (away.length > shown.length) rows.push(indentedLine(`And ${away.length - shown.length} more.`));
+  if (due.length > 0)
+    rows.push(
+      indentedLine(
+        describeDueChecks(
+          run,
+          due.map(({ awaited }) => awaited),
+        ),
+        'plain',
+        '◐ ',
+      ),
+    );
   const needsLook = hasFailed || waited > USUAL_WAIT;
   const meanwhile = hasStopsLeft(run) ? ' Until then, no other peer is stopped.' : '';
-  const count = applicationsInTheWay(run).length;
+  const isAfterStart = step.action.kind === 'check-only';
   return panel(
     needsLook ? 'warning' : 'busy',
     hasFailed ? ['waiting', 'an application has failed'] : 'waiting',
     [
-      line(`Weave is back. Waiting for ${plural(results.length, 'application')}.`, {
+      line(`${isAfterStart ? 'Weave is back. ' : ''}Waiting for ${plural(results.length, 'application')}.`, {
         right: formatClock(waited),
       }),
       '',
@@ -75,7 +120,9 @@ export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel |
     [
       panelAction(
         'waive',
-        `go on without ${plural(count, hasFailed ? 'failed application' : 'application')}`,
+        results.length === 1
+          ? `go on without ${first.awaited.name}`
+          : 'go on without one of them, or without all',
         'go on without',
       ),
       ...(needsLook ? rollbackAction(run, step) : []),
@@ -87,15 +134,13 @@ export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel |
 
 /** Returns the question whether to go on without these applications, and what to know before answering it. */
 export function describeWaiving(run: Run, awaited: readonly AwaitedApplication[]): readonly Message[] {
-  const names = awaited
-    .slice(0, MAX_SHOWN)
-    .map(({ name, host }) => msg`${name ?? 'the applications'} on ${hostRef(host)}`);
+  const names = awaited.slice(0, MAX_SHOWN).map(({ name, host }) => msg`${name} on ${hostRef(host)}`);
   const rest = awaited.length > MAX_SHOWN ? ` and ${awaited.length - MAX_SHOWN} more` : '';
   return [
     msg`Go on without ${joinMessages(names, ', ')}${rest}?`,
     ...(hasStopsLeft(run)
       ? ['The next peer may have the last working replica, and its turn would take that down.']
       : []),
-    'The log keeps your decision, and the end of the change lists what is still missing.',
+    'This holds for the whole change. The log keeps your decision, and the end lists what is still missing.',
   ];
 }

@@ -2,6 +2,7 @@ import { allHostRefs, hostRef, type Message, messageKey, msg } from '../../base/
 import { render } from '../../base/text/render.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { type Command, isSameCommand, type Outcome, succeeded } from '../../remote/command.ts';
@@ -41,6 +42,7 @@ import {
 import {
   areHostsReadSince,
   maxContextAge,
+  maxReadingAge,
   readHostsEffect,
   readIntervals,
   renewReadingsEffects,
@@ -352,6 +354,31 @@ function renewalsBeforeStart(
   });
 }
 
+/** Starts a step whose checks pass, if an answer or its group's confirmation covers it. Otherwise it asks. */
+const startOrAsk = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
+  checks: readonly CheckRecord[],
+  now: Millis,
+): RunUpdate => {
+  const readEffects = renewalsBeforeStart(step, context, phase);
+  const ready = nextReadyPhase(run, step, context, phase, checks);
+  if (ready === 'unchanged') return [run, readEffects];
+  const readyRun = withPhase({ ...run, lastNumber: ready.confirmationId }, ready);
+  const isFresh = now - context.now <= maxContextAge;
+  const answer =
+    phase.phase === 'checking' && now - phase.since <= maxReadingAge * waitFactor(context.view)
+      ? phase.answer
+      : undefined;
+  if (isFresh && answer && isSameShown(answer.shown, ready.shown))
+    return executeStep({ ...readyRun, confirmedGroup: answer.confirmedGroup }, step, now, ready, answer);
+  if (!isFresh || !isCoveredByGroup(run, step, checks, ready.shown))
+    return [{ ...readyRun, confirmedGroup: null }, readEffects];
+  return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
+};
+
 /**
  * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or
  * ready, or it starts at once if the confirmation of its group covers it.
@@ -397,13 +424,5 @@ export const evaluateStep = (
     const wasAlreadyDone = false;
     return markStepVerified(run, step, context, wasAlreadyDone, checks);
   }
-
-  // The step is ready. Start it if its group's confirmation covers it, otherwise wait for the operator.
-  const ready = nextReadyPhase(run, step, context, phase, checks);
-  if (ready === 'unchanged') return [run, readEffects];
-  const readyRun = withPhase({ ...run, lastNumber: ready.confirmationId }, ready);
-  const isFresh = now - context.now <= maxContextAge;
-  if (!isFresh || !isCoveredByGroup(run, step, checks, ready.shown))
-    return [{ ...readyRun, confirmedGroup: null }, readEffects];
-  return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
+  return startOrAsk(run, step, context, phase, checks, now);
 };

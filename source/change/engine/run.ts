@@ -22,11 +22,18 @@ type CheckedPhase<Name> = {
   readonly checks: readonly CheckRecord[];
 };
 
+/** A confirmation that takes effect if new readings leave the question as it was. */
+type Answer = {
+  readonly shown: ReadonlyMap<string, Secret>;
+  readonly confirmedGroup: Run['confirmedGroup'];
+  readonly confirmed: Confirmation;
+};
+
 /** The state of one step. The usual order is waiting, checking, ready, running, verifying, done. */
 export type StepPhase =
   | { readonly phase: 'waiting' }
-  /** Its hosts are being read. */
-  | { readonly phase: 'checking'; readonly since: Millis }
+  /** Its hosts are being read: before its question, or once more after the `answer`. */
+  | { readonly phase: 'checking'; readonly since: Millis; readonly answer?: Answer }
   /** A check blocks, is unknown, or warns and was not accepted. */
   | CheckedPhase<'blocked'>
   /** The step waits for the operator's confirmation. */

@@ -117,6 +117,10 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   const isWhole = event.group || event.rest || restOfJob(allSteps(run), step).length > 0;
   const confirmedGroup = isWhole ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
+  if (step.rechecksAfterAnswer) {
+    const answer = { shown: phase.shown, confirmedGroup, confirmed };
+    return withEffects(withPhase(run, { phase: 'checking', since: now, answer }), readHostsEffect(step));
+  }
   return executeStep({ ...run, confirmedGroup }, step, now, phase, { confirmed });
 };
 

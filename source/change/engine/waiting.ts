@@ -1,3 +1,4 @@
+import { adoptHostLists } from '../applications/host-lists.ts';
 import {
   type AwaitedApplication,
   type CheckContext,
@@ -5,6 +6,7 @@ import {
   isBlocking,
   partsOfResult,
 } from '../checks/check.ts';
+import type { SavedState } from '../saved-state.ts';
 import type { Run } from './run.ts';
 import { currentStep } from './run-update.ts';
 
@@ -31,13 +33,16 @@ export function confirmationWhileBlocked(
 export const isSameApplication = (a: AwaitedApplication, b: AwaitedApplication): boolean =>
   a.host === b.host && a.name === b.name;
 
-/** Returns the run with what its current step observes in this context. It is the same run if nothing is new. */
-export function withObservations(run: Run, context: CheckContext): Run {
+/** Steps are cached by the saved state, so it is the same run if nothing is new. */
+function withSaved(run: Run, more: SavedState): Run {
+  const isNew = Object.entries(more).some(([key, lines]) => run.saved[key]?.join('\n') !== lines.join('\n'));
+  return isNew ? { ...run, saved: { ...run.saved, ...more } } : run;
+}
+
+/** Returns the run with the lists that its hosts have kept for it, and with what its current step observes. */
+export function withObservations(before: Run, context: CheckContext): Run {
+  const run = withSaved(before, adoptHostLists({ ...context, saved: before.saved }, before.id));
   const phase = run.phases[run.at];
   if (phase?.phase !== 'checking' && phase?.phase !== 'blocked' && phase?.phase !== 'ready') return run;
-  const observed = currentStep(run)?.observe?.({ ...context, saved: run.saved }, phase.since) ?? {};
-  const isNew = Object.entries(observed).some(
-    ([key, lines]) => run.saved[key]?.join('\n') !== lines.join('\n'),
-  );
-  return isNew ? { ...run, saved: { ...run.saved, ...observed } } : run;
+  return withSaved(run, currentStep(run)?.observe?.({ ...context, saved: run.saved }, phase.since) ?? {});
 }

@@ -9,8 +9,8 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
-import { currentDowntimes } from '../applications/downtimes.ts';
-import { describeMissingApplications } from '../applications/wait.ts';
+import { describeEnded } from '../applications/ended.ts';
+import { describeMissingApplications } from '../applications/problems.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import {
   currentTaskTitle,
@@ -29,9 +29,10 @@ import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
-import { hostAddresses, stepUndo } from '../steps/step.ts';
+import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
+import { changedNotes, downtimeFields } from './deltas.ts';
 import { buildHandover } from './handover.ts';
-import { loggedDowntimes, loggedHostNames, loggedOutages } from './log-reader.ts';
+import { loggedHostNames, loggedOutages } from './log-reader.ts';
 import { describeNextSteps, leftOutSubjects } from './next-steps.ts';
 import { wholeUndo } from './outcome.ts';
 
@@ -81,7 +82,9 @@ const describeUnrestored = (run: Run): Message | undefined => {
   // While weave may be stopped, its outage has the command for the units.
   const withWeave = hostAddresses(procedure.hosts).filter((id) => lookUpHost(context, id).report !== null);
   const lines = [
-    ...withWeave.flatMap((id) => describeMissingApplications({ ...context, saved }, id, false)),
+    ...withWeave.flatMap((id) =>
+      describeMissingApplications({ ...context, saved }, id, resetHostsOf(allSteps(run).slice(0, run.at))),
+    ),
     ...(run.isGivenUp && host ? describeLostAdditions(context, host) : []),
   ];
   return lines.length > 0 ? joinMessages(lines) : undefined;
@@ -97,12 +100,14 @@ const finishedDetails = (run: Run, { log }: EntryContext) => {
   const afterwards = isRolledBack ? undefined : procedure.afterwards;
   const remember = typeof afterwards === 'function' ? afterwards(run.saved) : afterwards;
   const undo = wholeUndo(run, log);
+  const ended = describeEnded(run.saved, hostAddresses(procedure.hosts));
   const { unproved, unreadEdits = [], gaps = [] } = endState.read(run.saved);
   // A problem with the traffic already says why there is no proof.
   const isExplained = problems?.kind === 'traffic' || problems?.kind === 'untested';
   const notChecked = [...(isExplained ? [] : (unproved ?? [])), ...unreadEdits, ...gaps];
   return {
-    parts: entryParts({ remember, undo }),
+    parts: entryParts({ remember, undo, ended }),
+    ended: loggedText(run, ended),
     remember: loggedText(run, remember),
     problems,
     proved: unproved?.length === 0 && !problems ? true : undefined,
@@ -170,13 +175,12 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
   const loggedNames = loggedHostNames(entryContext.log);
   const names = hostNamePairs(run).filter(([address]) => !loggedNames.has(address));
   const outages = currentOutages(run);
-  const downtimes = currentDowntimes(run.saved, hostAddresses(run.procedure.hosts));
   const stamp = {
     at: entryContext.at,
     run: run.id,
     ...(names.length > 0 && { names: Object.fromEntries(names) }),
     ...(JSON.stringify(outages) !== JSON.stringify(loggedOutages(entryContext.log)) && { outages }),
-    ...(JSON.stringify(downtimes) !== JSON.stringify(loggedDowntimes(entryContext.log)) && { downtimes }),
+    ...downtimeFields(run, entryContext.log, effect.kind === 'close'),
   };
   switch (effect.kind) {
     // The run records each step in the cluster's lock when it arrives there.
@@ -187,7 +191,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         step: effect.step,
         title: currentTaskTitle(run),
         parts: titleParts(run),
-        notes: effect.saved,
+        notes: changedNotes(effect.saved, entryContext.log),
       };
     case 'journal':
       return { ...stamp, ...withFinalTitle(withDetails(effect.entry, run), run, entryContext) };

@@ -32,8 +32,14 @@ export const loggedHostNames = (log: readonly JournalEntry[]): LoggedNames => {
 };
 
 /** Returns the downtimes of applications as the log last knew them. */
-export const loggedDowntimes = (log: readonly JournalEntry[]): readonly LoggedDowntime[] =>
-  log.findLast(({ downtimes }) => downtimes !== undefined)?.downtimes ?? [];
+export function loggedDowntimes(log: readonly JournalEntry[]): readonly LoggedDowntime[] {
+  const lastWhole = log.findLastIndex(({ downtimes }) => downtimes !== undefined);
+  const byHost = new Map<HostAddress, readonly LoggedDowntime[]>([
+    ...Map.groupBy(log[lastWhole]?.downtimes ?? [], ({ host }) => host),
+    ...log.slice(lastWhole + 1).flatMap(({ downtimesByHost = {} }) => Object.entries(downtimesByHost)),
+  ]);
+  return [...byHost.values()].flat();
+}
 
 /** Returns the outages of a change as its log last knew them. */
 export const loggedOutages = (log: readonly JournalEntry[]): readonly LoggedOutage[] =>

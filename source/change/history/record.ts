@@ -75,6 +75,8 @@ export type ChangeRecord = {
   readonly outages: readonly string[];
   /** How long the applications of each host were away. */
   readonly downtimes: readonly string[];
+  /** The applications that have ended during the change, and held nothing up. Empty if there are none. */
+  readonly endedApplications: string;
   /** Which weave was not seen back when this log ended, and how to start it. */
   readonly stillStopped: readonly TextLine[];
   /** What the hosts that were away still need. */
@@ -144,6 +146,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     handover: closed?.handover,
     resume: closed?.resume,
     outages: describeOutages(loggedOutages(log)).map(reader.say),
+    endedApplications: closed ? reader.text(closed, 'ended') : '',
     downtimes: describeDowntimes(loggedDowntimes(log)).map(reader.say),
     stillStopped: reader.lines(describeOpenOutages(loggedOutages(log))),
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],

@@ -7,15 +7,8 @@ import { describeUntested } from '../../cluster/traffic/describe.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
-import { expectsContainers } from '../applications/baseline.ts';
-import {
-  containersAreBack,
-  describeLostContainers,
-  describeUncomparedContainers,
-  keepLostContainers,
-} from '../applications/lost-containers.ts';
-import { describeMissingApplications } from '../applications/wait.ts';
-import { type CheckContext, readsOn } from '../checks/check.ts';
+import { describeMissingApplications, describeUncompared } from '../applications/problems.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { hostsWhere } from '../checks/host-lookup.ts';
 import { gapsOfHosts } from '../checks/hosts.ts';
 import {
@@ -28,7 +21,7 @@ import {
 } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { endState, type SavedState } from '../saved-state.ts';
-import { alsoReading, alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, type Step } from './step.ts';
+import { alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, resetHostsOf, type Step } from './step.ts';
 
 // Adds traffic tests to the steps of a change, to prove that the network works at least as well afterwards as before.
 // `withTrafficTests`, at the end, puts the parts together.
@@ -43,8 +36,6 @@ export type TrafficScope = {
   readonly joining: readonly HostAddress[];
   /** Whether it adds or removes hosts, and so leaves weave on the others running. */
   readonly changesMembers: boolean;
-  /** Whether the change deletes weave's data on a host. */
-  readonly resets: boolean;
 };
 
 /** Returns the step that tests the traffic before the change, and saves the result for later tests to compare. */
@@ -84,8 +75,7 @@ const afterStartStep = (
   id: HostAddress,
   start: Step,
   laterSteps: readonly Step[],
-  saved: SavedState,
-  { after, joining, resets }: TrafficScope,
+  { after, joining }: TrafficScope,
 ): Step => {
   const [next] = laterSteps;
   const forNewPeer = joining.includes(id)
@@ -101,8 +91,7 @@ const afterStartStep = (
     title: msg`Test traffic of ${hostRef(id)}`,
     why: 'Its traffic must be at least as good as before, and its containers back.',
     action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
-    preconditions: [trafficAsBefore, containersAreBack(saved, id, resets), warnOfNewFallbacks],
-    saveState: (context) => keepLostContainers(context, id, resets),
+    preconditions: [trafficAsBefore, warnOfNewFallbacks],
     // A test changes nothing. So if the change can safely be given up before the next step, it can be here, too.
     abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
   });
@@ -147,13 +136,10 @@ function describeMissingProof(
 /** Returns, as saved state, the texts about what is still wrong or untested at the end of a change. */
 function captureRemainingProblems(
   context: CheckContext,
-  { after, resets }: TrafficScope,
-  hostsAwaitingContainers: readonly HostAddress[],
+  { after }: TrafficScope,
+  resetHosts: readonly HostAddress[],
 ): SavedState {
-  const lostOn = (id: HostAddress) => [
-    ...describeMissingApplications(context, id, resets),
-    ...describeLostContainers(context, id, resets),
-  ];
+  const lostOn = (id: HostAddress) => describeMissingApplications(context, id, resetHosts);
   const toLines = (texts: readonly Message[]) =>
     texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
 
@@ -169,7 +155,7 @@ function captureRemainingProblems(
     untested = toLines([
       ...describeUntested(test),
       ...describeLeftOut(test, after, context),
-      ...hostsAwaitingContainers.flatMap((id) => describeUncomparedContainers(context, id)),
+      ...after.flatMap((id) => describeUncompared(context, id)),
     ]);
   }
   const lostContainers = toLines([
@@ -184,17 +170,13 @@ function captureRemainingProblems(
 }
 
 /** Makes the final check test all traffic, and save what is still wrong then. */
-const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Step => {
+const withFinalTest = (final: Step, scope: TrafficScope, resetHosts: readonly HostAddress[]): Step => {
   const { after, changesMembers } = scope;
-  const hostsAwaitingContainers = after.filter((id) => expectsContainers(saved, id));
   const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: changesMembers } } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
-  const extended = {
-    ...alsoReading(final, readsOn(hostsAwaitingContainers, 'attached', 'applications')),
-    action,
-    preconditions,
-  };
-  return alsoSaving(extended, (context) => captureRemainingProblems(context, scope, hostsAwaitingContainers));
+  return alsoSaving({ ...final, action, preconditions }, (context) =>
+    captureRemainingProblems(context, scope, resetHosts),
+  );
 };
 
 /** Whether `next` must directly follow `step`, which postpones the test of an earlier `start` of weave. */
@@ -209,24 +191,20 @@ function isTestPostponed(start: Step, step: Step, next: Step | undefined): boole
  * Adds the proof of traffic to the steps of a change: a test after the pre-check, or after an urgent first step, one
  * after each start of weave, and one in the final check.
  */
-export const withTrafficTests = (
-  steps: readonly Step[],
-  saved: SavedState,
-  scope: TrafficScope,
-): readonly Step[] => {
+export const withTrafficTests = (steps: readonly Step[], scope: TrafficScope): readonly Step[] => {
   const result: Step[] = [];
   // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
   const baseline = placeBaseline(steps, scope);
   for (const [index, step] of steps.entries()) {
-    result.push(step.id === FINAL_CHECK_ID ? withFinalTest(step, saved, scope) : step);
+    result.push(step.id === FINAL_CHECK_ID ? withFinalTest(step, scope, resetHostsOf(steps)) : step);
     if (index === baseline?.after) result.push(baseline.step);
     if (commandOf(step)?.weave === 'starts' && !step.isTestedAtEnd) untestedStart = step;
 
     const startedHost: Step['on'] = untestedStart?.on ?? null;
     if (untestedStart && startedHost && !isTestPostponed(untestedStart, step, steps[index + 1])) {
       const laterSteps = steps.slice(index + 1);
-      result.push(afterStartStep(startedHost, untestedStart, laterSteps, saved, scope));
+      result.push(afterStartStep(startedHost, untestedStart, laterSteps, scope));
       untestedStart = undefined;
     }
   }

@@ -100,6 +100,8 @@ export type Step = {
   readonly saveState?: (context: CheckContext) => SavedState;
   /** Like `saveState`, for what hosts soon forget. It is called until the step begins, which was entered at `since`. */
   readonly observe?: (context: CheckContext, since: Millis) => SavedState;
+  /** Set if its checks must pass once more, on new readings, between the answer and the command. */
+  readonly rechecksAfterAnswer?: true;
   /** Set on a first step that ends an ongoing harm, and so comes before the first traffic test. */
   readonly isUrgent?: true;
   /** Set if no traffic test follows this start of weave, because the final check tests several at once. */
@@ -300,3 +302,7 @@ export const finalCheck = (given: StepFields<'preconditions'>): Step =>
 
 /** Whether a step id, such as `stop:10.0.0.1` from a lock record, names this host's part of work on several peers. */
 export const isPerPeerStepId = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);
+
+/** Returns the hosts on which these steps delete weave's data. */
+export const resetHostsOf = (steps: readonly Step[]): readonly HostAddress[] =>
+  steps.filter((one) => commandOf(one)?.weave === 'resets').flatMap(stepHosts);

@@ -111,10 +111,10 @@ export const readContainerExits = (fields: ProbeFields): ReadonlyMap<string, End
   );
 
 /** Returns a container from before, or the one that has replaced it. One that runs is preferred. */
-export function findSuccessor(
+export function findSuccessor<State extends ContainerState>(
   before: ContainerRef,
-  containers: readonly ContainerState[],
-): ContainerState | undefined {
+  containers: readonly State[],
+): State | undefined {
   const same = containers.filter(({ id, name }) => id === before.id || name === before.name);
   const unnamed = containers.filter(
     ({ unit, isUnnamed }) => before.isUnnamed && isUnnamed && unit === before.unit,

@@ -34,3 +34,9 @@ export const removeRecord = ({ stateDir }: LockFolders, { expected, note }: Remo
   changes('lock-release', scripts.lockRelease, [stateDir, expected.kind], 20_000, {
     input: inputLines(expectedValue(expected), note),
   });
+
+/** Builds the command that writes a host's list of applications, if its lock record begins with `prefix`. */
+export const keepList = ({ stateDir }: LockFolders, prefix: string, text: string): Command<'changes'> =>
+  changes('lock-list', scripts.lockKeepList, [stateDir], 10_000, {
+    input: inputLines(prefix, ...text.split('\n'), 'end'),
+  });

@@ -89,7 +89,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const ending = Promise.withResolvers<void>();
   const log = createChangeLog(changing, clock, currentRun);
   // The announcer writes the current step into the lock records on the peers, so that anybody can resume there.
-  const announcer = createStepAnnouncer(changing?.lock, clock, () => ({ run, entries: log.entries() }));
+  const announcer = createStepAnnouncer(changing, clock, () => ({ run, entries: log.entries() }));
   // The inspector polls and reads the hosts, and hands the results to the engine's checks.
   const inspector = startInspector(parts, currentRun, (context) => dispatch({ kind: 'context', context }));
 

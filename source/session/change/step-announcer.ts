@@ -7,7 +7,9 @@ import { changeState } from '../../change/saved-state.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
-import { ANNOUNCE_TIMEOUT, type HeldLock } from '../lock/held-lock.ts';
+import { ANNOUNCE_TIMEOUT } from '../lock/held-lock.ts';
+import { createListWriter } from './host-lists.ts';
+import type { HostAccess } from './send-commands.ts';
 
 /**
  * How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway.
@@ -33,12 +35,13 @@ export type StepAnnouncer = {
   readonly flush: () => Promise<unknown>;
 };
 
-/** Creates the announcer of a change. Without a `lock`, as in a plan, it writes nothing. */
+/** Creates the announcer of a change. Without `access`, as in a plan, it writes nothing. */
 export const createStepAnnouncer = (
-  lock: HeldLock | undefined,
+  access: HostAccess | null,
   clock: Clock,
   current: () => { readonly run: Run; readonly entries: readonly JournalEntry[] },
 ): StepAnnouncer => {
+  const writeLists = access && createListWriter(access);
   let cancelDelayed: (() => void) | null = null;
   let latestStep: Parameters<StepAnnouncer['announce']> | null = null;
 
@@ -46,16 +49,17 @@ export const createStepAnnouncer = (
     cancelDelayed?.();
     cancelDelayed = null;
     latestStep = [step, sent];
-    if (lock === undefined) return false;
+    if (access === null || writeLists === null) return false;
     const { run, entries } = current();
-    return lock.announce(
+    const notes = await writeLists(run, stateToRecord(run));
+    return access.lock.announce(
       {
         index: run.at + 1,
         of: run.phases.length,
         place: taskPosition(buildTasks(run), run.at),
         id: step,
         sent,
-        notes: boundedNotes(stateToRecord(run)),
+        notes: boundedNotes(notes),
         ...(changeState.read(run.saved).leftOutHosts && { needsNewerReader: true }),
         handover: buildHandover(run, entries),
       },

@@ -2,7 +2,7 @@ import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { renderForRun, withFullNames } from '../../change/describe/titles.ts';
-import { applicationsInTheWay, describeWaiving } from '../../change/describe/waiting.ts';
+import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
@@ -19,7 +19,7 @@ import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import { type Step, trafficOf } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
-import { confirmWordField, reasonField } from '../dialogs.ts';
+import { confirmWordField, type Dialog, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
 import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
 import { askArguments } from './ask-arguments.ts';
@@ -174,18 +174,29 @@ const goOnWithout = (current: StepKeyContext) => {
   });
 };
 
-/** Asks whether to go on without the applications that the current step waits for. */
+/** Asks whether to go on without an application that the current step waits for. Tab leads to the other choices. */
 const waive = (current: StepKeyContext) => {
   const { run } = current.snapshot;
-  const applications = applicationsInTheWay(run);
-  if (applications.length === 0) return current.ui.say(screenChangedNotice);
-  current.ui.ask({
-    about: describeWaiving(run, applications).map((text) => renderForRun(run, text)),
-    prompt: 'go on',
-    yes: true,
-    decides: true,
-    onAnswer: () => sendIfStillCurrent(current, { kind: 'waive', applications }),
-  });
+  const choices = waiverChoices(run);
+  if (choices.length === 0) return current.ui.say(screenChangedNotice);
+  const dialog = (at: number): Dialog => {
+    const applications = choices[at % choices.length] ?? [];
+    const next = choices[(at + 1) % choices.length] ?? [];
+    return {
+      about: describeWaiving(run, applications).map((text) => renderForRun(run, text)),
+      prompt: 'go on',
+      yes: true,
+      decides: true,
+      ...(choices.length > 1 && {
+        tab: {
+          label: next.length > 1 ? `choose all ${next.length}` : 'choose another',
+          dialog: () => dialog(at + 1),
+        },
+      }),
+      onAnswer: () => sendIfStillCurrent(current, { kind: 'waive', applications }),
+    };
+  };
+  current.ui.ask(dialog(0));
 };
 
 const giveUp = (current: StepKeyContext) => {

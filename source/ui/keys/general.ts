@@ -160,7 +160,7 @@ export const typingKeys: readonly KeyBinding[] = [
   {
     keys: ['tab'],
     on: ['dialog'],
-    help: 'at a login: use the answer for all hosts that ask',
+    help: 'the next choice of applications; at a login: use the answer for all hosts that ask',
     label: ({ context }) => currentDialog(context)?.tab?.label ?? DISABLED,
     run: runUpdate(updateDialog(({ dialog }) => ({ dialog: dialog.tab?.dialog() ?? dialog }))),
   },

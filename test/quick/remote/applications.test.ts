@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
+import { keepList } from '../../../source/remote/lock/swap.ts';
 import { keepingAdditions, keepingUnits, restoreApplications } from '../../../source/remote/restore.ts';
 import { unitEnableNow, unitRestart, unitStart, unitStop } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
@@ -62,6 +63,15 @@ it("stops nothing if the units can't be noted", () => {
   expect(
     run(keepingUnits({ ...peer, stateDir: '/nowhere' }, ['stop-first till.service'], unitStop(peer))),
   ).toEqual({ status: 78, stdout: '' });
+});
+
+it("keeps a host's list only for the holder of the lock", () => {
+  const { run, read, peer } = openHost({ tail: 'exec /usr/bin/tail "$@"' });
+  writeFileSync(`${peer.stateDir}/lock.json`, '{"id":"ours","step":null}\n');
+  const codes = ['ours', 'theirs'].map(
+    (id) => run(keepList(peer, `{"id":"${id}",`, `change ${id}\nended job`)).status,
+  );
+  expect([codes, read('applications')]).toEqual([[0, 1], 'change ours\nended job\n']);
 });
 
 it('starts each noted unit once, and nothing that it merely wants', () => {

@@ -3,6 +3,7 @@ import { result } from '../../../source/demo/programs/command.ts';
 import { listContainers } from '../../../source/demo/programs/docker-containers.ts';
 import { containerStateLine, findService } from '../../../source/demo/programs/services.ts';
 import { APPLICATION_QUERIES } from '../../../source/remote/applications.ts';
+import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { call, linesOf, type Script } from './programs.ts';
 
 /** Returns the lines that `probe/applications.sh` prints, without their `= `. */
@@ -42,6 +43,14 @@ export async function applicationFields(machine: Machine, stateDir = ''): Promis
     }),
     'applications-read yes',
   ];
+}
+
+/** Models `lock/keep-list.sh`. */
+export function keepList({ files }: Machine, command: Command, record: string | null) {
+  const [prefix = '', ...lines] = linesOf(revealInput(command));
+  if (!record?.startsWith(prefix)) return result(1);
+  files.write(`${command.args[0]}/applications`, `${lines.slice(0, -1).join('\n')}\n`, 0o600);
+  return result(0);
 }
 
 /** Models `weave/keep-units.sh`, up to the script that it runs. */

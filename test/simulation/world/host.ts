@@ -12,6 +12,7 @@ import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
 import { STAMPS_WORD } from '../../../source/remote/stamps.ts';
 import { LockPeer } from '../../support/lock/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
+import { keepList } from './application-scripts.ts';
 import { Gate } from './gate.ts';
 import { hostScript } from './host-script.ts';
 import { type Call, callsOfJob, runCall, runJob } from './job-script.ts';
@@ -190,6 +191,8 @@ export class Host {
         return result(0, this.#tell(args.join(), await hostScript(machine, args, lock, this.aliases.login)));
       case 'stamps':
         return result(0, now < this.#lie.until ? '' : this.#stamps(args.slice(1)));
+      case 'lock-list':
+        return keepList(machine, command, lock.record);
       case 'lock-notice':
         return result(0);
       case 'link-log':

@@ -31,18 +31,28 @@ export const state = (
     ended = -3600,
     health = 'none',
     checks = [] as number[],
+    image = name,
+    policy = 'no',
+    interval = 0,
+    service = '/',
   } = {},
 ): string =>
   [
     `container-state ${owner} ${id} /${name} ${status} ${restarts} ${isoAt(started)} ${isoAt(ended)} ${health}`,
     ...checks.map((at) => `${at < 0 ? 1 : 0},"${isoAt(Math.abs(at))}"`),
-  ].join(' ');
+  ]
+    .join(' ')
+    .concat(`\ncontainer-traits ${id} ${image} ${policy} ${interval * 1e9} ${service}`);
+
+/** The event of a container's end. */
+export const exitEvent = (name: string, code: number, at: number, image = name): string =>
+  `container-exit ${container(name).id} ${code} ${timeAt(at) / 1000} ${name} ${image}`;
 
 export const applicationsOf = (...lines: readonly string[]) =>
   readApplicationFacts(
     new ProbeFields(
-      [...lines, 'proxy-clients-known yes', 'applications-read yes'].map((line) =>
-        line.startsWith('!') ? line : `= ${line}`,
+      [...lines.flatMap((text) => text.split('\n')), 'proxy-clients-known yes', 'applications-read yes'].map(
+        (line) => (line.startsWith('!') ? line : `= ${line}`),
       ),
     ),
   );

@@ -152,6 +152,7 @@ const helpers: readonly unknown[] = [
 const commandsNotRecordedYet = [
   'installScript',
   'jobCommand',
+  'keepList',
   'keepingAdditions',
   'keepingUnits',
   'readLinkLogCommand',

@@ -1,9 +1,12 @@
 import { formatCount, listHosts, plural } from '../../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { findDependents } from '../../../host/applications/dependents.ts';
+import { isUp } from '../../../host/applications/units.ts';
 import type { Container } from '../../../host/containers.ts';
 import { countContainers } from '../../../host/containers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
+import { applicationsOn, containerStatesOn, unitOn } from '../../applications/running.ts';
 import {
   type Check,
   type CheckContext,
@@ -64,6 +67,18 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
   return `restart policy ${restartPolicy}`;
 };
 
+/** Whether a unit starts the container after a reboot: at boot once weave runs, or because the change starts it. */
+function isStartedByUnit(context: CheckContext, id: HostAddress, container: Container): boolean {
+  const facts = applicationsOn(context, id);
+  const owner = unitOn(
+    context,
+    id,
+    containerStatesOn(context, id)?.find((one) => one.id === container.id)?.unit ?? null,
+  );
+  if (!facts || !owner || !isUp(owner) || owner.isTransient) return false;
+  return findDependents(facts).all.includes(owner) || (owner.isEnabled && container.method !== 'attach');
+}
+
 /** Whether the unit of a host runs `weave reset`, so that each restart deletes weave's bridge. */
 export const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
   factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
@@ -118,7 +133,10 @@ const lossByResettingUnit: ContainerRisk = (context, hosts) => {
 };
 
 const lossByReboot: ContainerRisk = (context, hosts) => {
-  const lostOn = (id: HostAddress) => attachedContainers(context, id).filter(whyLostByReboot);
+  const lostOn = (id: HostAddress) =>
+    attachedContainers(context, id).filter(
+      (one) => whyLostByReboot(one) && !isStartedByUnit(context, id, one),
+    );
   const occupied = hosts.filter((id) => !unitResetsWeave(context, id) && lostOn(id).length > 0);
   const lost = occupied.flatMap(lostOn).map((one) => `${one.name} (${whyLostByReboot(one)})`);
   if (lost.length === 0) return null;

@@ -1,7 +1,7 @@
 # Part of applications.sh: prints units and containers, and works out which unit runs which container. Commands may hold
 # secrets, so they don't leave the host.
 #
-# Variables: weave, the name of weave's unit.
+# Variables: weave and router, the names of weave's unit and container.
 # Input:     the sections `@ units` (from `systemctl show`), `@ commands` (`UNIT ARGUMENT...` for each running client
 #            of Docker) and `@ containers` (in STATE_FORMAT).
 # Output:    = related-unit NAME=VALUE;NAME=VALUE...
@@ -110,7 +110,7 @@ section == "units" {
 section == "commands" && NF > 1 { read_command($1, $0) }
 
 # The line ends with `| IMAGE POLICY CHECK-INTERVAL SERVICE-LABELS "FOLDER"`.
-section == "containers" && (bar = index($0, " | ")) {
+section == "containers" && $2 != "/" router && (bar = index($0, " | ")) {
   state = substr($0, 1, bar - 1)
   # Stopped containers may be thousands. Docker lists the newest first.
   if (state !~ / running / && ++stopped > 1024) next

@@ -1,7 +1,7 @@
 # Part of probe-extended.sh: the applications that a stop of weave affects. Only a change reads them.
 #
-# Uses common.sh, $unit (unit.sh), $plain_docker and $config (container.sh), $more_units (the values of --unit), and the
-# variables in capitals from remote/applications.ts.
+# Uses common.sh, $unit (unit.sh), $plain_docker, $container and $config (container.sh), $more_units (the values of
+# --unit), and the variables in capitals from remote/applications.ts.
 
 applications_awk=$(cat ./probe/applications.awk)
 
@@ -167,7 +167,7 @@ emit_applications() {
   done
 
   states=$(list_container_states) || emit_unknown container-states failed docker
-  text=$(printf '%s\n' '@ units' "$related" '@ commands' "$commands" '@ containers' "$states" | awk -v weave="$unit" "$applications_awk") ||
+  text=$(printf '%s\n' '@ units' "$related" '@ commands' "$commands" '@ containers' "$states" | awk -v weave="$unit" -v router="$container" "$applications_awk") ||
     { emit_unknown related-units failed awk; emit_unknown container-states failed awk; text=; }
   printf '%s\n' "$text" | while IFS= read -r row; do
     case $row in 'ask-error '*) emit_unit_error "${row#* }" </dev/null ;; ?*) printf '%s\n' "$row" ;; esac

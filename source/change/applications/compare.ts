@@ -1,0 +1,203 @@
+import { memoize } from '../../base/memoize.ts';
+import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { type Application, isContainer, isOwed, type ListedContainer, savedBaseline } from './baseline.ts';
+import { isRestarting, judgeHealth, judgeUptime, STEADY_TIME, type Verdict } from './health.ts';
+import { hasPassedCheck, listApplications } from './list.ts';
+import { type HostPair, matchContainers, type Successor } from './successors.ts';
+import {
+  hasHealthCheck,
+  isRunning,
+  ownerOf,
+  runningContainers,
+  type SeenContainer,
+  workloadOn,
+} from './workload.ts';
+
+// The one comparison of before and after. docs/changes/applications.md has its rules as a table.
+
+export type Comparison = {
+  readonly host: HostAddress;
+  readonly application: Application;
+  /** The container as it is now, or its replacement. */
+  readonly current?: SeenContainer;
+  readonly verdict: Verdict;
+  /** Set if the baseline lacks it. */
+  readonly isNewcomer?: true;
+};
+
+const ENDED = { state: 'ended' } as const;
+const DELETED = { state: 'deleted', says: 'was deleted' } as const;
+
+/** The exit codes of a container that somebody has stopped. */
+const ORDERLY_EXITS: readonly (number | null)[] = [0, 137, 143];
+
+/** How long after its start a unit may still be pulling an image. */
+const UNIT_START_TIME = 120_000;
+
+const wasCutOff = (before: Application, { baseline }: HostPair): boolean =>
+  baseline.stop !== 'elsewhere' || isOwed(before);
+
+function describeFailure({ result, exitCode, error }: RelatedUnit): string {
+  const cause = result === 'exit-code' && exitCode ? `exit code ${exitCode}` : result;
+  return `(${cause})${error === null ? '' : `: ${error}`}`;
+}
+
+function judgeUnit(before: Application, host: HostPair): Verdict {
+  const unit = host.workload.units?.get(before.name);
+  if (unit === undefined)
+    return { state: 'unknown', says: "can't be checked, because systemd doesn't answer" };
+  const { active, sub, activeAt, isQueued, load } = unit;
+  if (isRestarting(unit)) return { state: 'failed', says: `keeps failing ${describeFailure(unit)}` };
+  if (isQueued || active.endsWith('activating'))
+    return { state: 'recovering', says: active === 'deactivating' ? 'is still stopping' : 'is starting' };
+  if (active === 'failed') return { state: 'failed', says: `has failed ${describeFailure(unit)}` };
+  const since = activeAt ?? 0;
+  if (active !== 'inactive')
+    return sub === 'running' && before.role !== 'job'
+      ? judgeUptime(since, host.workload.now)
+      : { state: 'back', uptime: { since } };
+  if (before.role !== 'service') return ENDED;
+  if (load === 'loaded') return { state: 'failed', says: 'is not running' };
+  return wasCutOff(before, host)
+    ? { state: 'failed', says: `can't be started, because it is ${load}` }
+    : DELETED;
+}
+
+/** Whether nothing but a person would bring a container back, and no check could tell when it serves again. */
+const isPlain = ({ hasCheck, unit }: ListedContainer): boolean => !hasCheck && unit === null;
+
+/** Says why a running container is off the weave network; null if it is on it. */
+function linkFault({ link }: SeenContainer): string | null {
+  if (link?.brokenLink) return 'is cut off from the bridge';
+  return link?.addresses.length ? null : 'runs without weave';
+}
+
+function judgeRunning(before: ListedContainer, { container, baseline, workload }: Successor): Verdict {
+  const steadiness = judgeUptime(container.startedAt, workload.now);
+  const mayBeEnding = before.role === 'job' && baseline.stop !== 'open';
+  const fault = before.attachment && !mayBeEnding && linkFault(container);
+  if (fault && steadiness.state !== 'back')
+    return { state: 'recovering', says: 'has started, and is not on the weave network yet' };
+  if (fault) return { state: isPlain(before) ? 'lost' : 'failed', says: fault };
+  if (before.role === 'job' || (isPlain(before) && !before.attachment))
+    return { state: 'back', uptime: { since: 0 } };
+  const isChecked = hasHealthCheck(container) && (before.hasCheck || container.id !== before.id);
+  return isChecked ? judgeHealth(container, baseline, workload.now) : steadiness;
+}
+
+/** Whether a container that no longer runs has done its work, or never depended on weave. */
+function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
+  const { role, hasCheck, attachment } = before;
+  if (role === 'job' || (isPlain(before) && !attachment)) return true;
+  if (role === 'service' || isOwed(before) || (left && hasPassedCheck(left))) return false;
+  const { stop, backAt } = host.baseline;
+  const { code = 0, at = 0 } = left?.exit ?? host.workload.exits.get(before.id) ?? {};
+  if (left === undefined || stop === 'elsewhere') return !hasCheck || code === 0;
+  // A reboot ends containers with exit code 0, too, and so may the loss of weave.
+  const mayBeOurDoing = (hasCheck || stop === 'open') && (backAt === null || at < backAt + STEADY_TIME);
+  return code === 0 && !mayBeOurDoing;
+}
+
+const isAtWork = (unit: RelatedUnit, now: number): boolean =>
+  unit.active === 'activating' ||
+  unit.isQueued ||
+  (isUp(unit) && now - (unit.activeAt ?? 0) < UNIT_START_TIME);
+
+/** Docker itself deletes a container with `--rm` that crashes, or whose unit stops. */
+function wasDeletedByOthers(before: ListedContainer, host: HostPair): boolean {
+  const owner = ownerOf(host.workload, before);
+  const isOwnerDown = owner?.load === 'loaded' && !isUp(owner);
+  return (
+    !wasCutOff(before, host) &&
+    !isOwnerDown &&
+    ORDERLY_EXITS.includes(host.workload.exits.get(before.id)?.code ?? 0)
+  );
+}
+
+function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): Verdict {
+  const { baseline, workload } = host;
+  if (left?.status === 'restarting')
+    return { state: 'failed', says: `keeps failing (exit code ${left.exit.code})` };
+  if (hasFinished(before, left, host)) return ENDED;
+  if (left?.status === 'paused') return { state: 'failed', says: 'is paused' };
+  const owner = ownerOf(workload, before);
+  if (owner && isAtWork(owner, workload.now))
+    return { state: 'recovering', says: `is not running yet. It belongs to ${owner.name}` };
+  const state = isPlain(before) && (baseline.stop === 'open' || isOwed(before)) ? 'lost' : 'failed';
+  if (left === undefined)
+    return wasDeletedByOthers(before, host) ? DELETED : { state, says: 'no longer exists' };
+  return {
+    state,
+    says: state === 'lost' ? 'is not running' : `is not running (exit code ${left.exit.code})`,
+  };
+}
+
+function judgeContainer(before: ListedContainer, successor: Successor | undefined, host: HostPair): Verdict {
+  if (!host.workload.containers)
+    return { state: 'unknown', says: "can't be checked, because Docker doesn't answer" };
+  return successor && isRunning(successor.container)
+    ? judgeRunning(before, successor)
+    : judgeStopped(before, successor?.container, host);
+}
+
+/** What had failed before owes no health, but its loss by a reboot or a reset still counts. */
+function judgeBroken(
+  before: ListedContainer,
+  successor: Successor | undefined,
+  host: HostPair,
+): Verdict | null {
+  const verdict = judgeContainer({ ...before, hasCheck: false, unit: null }, successor, host);
+  if (verdict.state === 'lost' && wasCutOff(before, host) && before.unit === null) return verdict;
+  const isGone = host.workload.containers && (successor?.container.status ?? 'exited') === 'exited';
+  return isGone ? ENDED : null;
+}
+
+/** A service that has started since may be a replica, too. One that fails on another host is a warning instead. */
+function compareNewcomers(
+  id: HostAddress,
+  host: HostPair,
+  known: ReadonlySet<SeenContainer>,
+): readonly Comparison[] {
+  const listed = listApplications(host.workload).filter(isContainer);
+  return runningContainers(host.workload).flatMap((container) => {
+    const application = known.has(container) ? undefined : listed.find((one) => one.id === container.id);
+    if (!application?.hasCheck || (application.role !== 'service' && container.isAutoRemoved)) return [];
+    if (application.mark === 'broken' && host.baseline.stop === 'elsewhere') return [];
+    const verdict = judgeRunning(application, { ...host, container });
+    return { host: id, application, current: container, verdict, isNewcomer: true };
+  });
+}
+
+function compare(hosts: ReadonlyMap<HostAddress, HostPair>): ReadonlyMap<HostAddress, readonly Comparison[]> {
+  const successors = matchContainers([...hosts.values()]);
+  const known = new Set([...successors.values()].map(({ container }) => container));
+  const compareHost = (id: HostAddress, host: HostPair) =>
+    host.baseline.applications.flatMap((application): Comparison | readonly [] => {
+      const isBroken = application.mark === 'broken';
+      if (application.kind === 'unit')
+        return isBroken ? [] : { host: id, application, verdict: judgeUnit(application, host) };
+      const successor = successors.get(application);
+      const verdict = (isBroken ? judgeBroken : judgeContainer)(application, successor, host);
+      return verdict ? { host: id, application, current: successor?.container, verdict } : [];
+    });
+  return new Map(
+    [...hosts].map(([id, host]) => [id, [...compareHost(id, host), ...compareNewcomers(id, host, known)]]),
+  );
+}
+
+const compareAll = memoize((context: CheckContext) =>
+  compare(
+    new Map(
+      [...context.readings.keys()].flatMap((id) => {
+        const baseline = savedBaseline(context.saved, id);
+        return baseline ? [[id, { baseline, workload: workloadOn(context, id) }]] : [];
+      }),
+    ),
+  ),
+);
+
+/** Says what has become of the applications in a host's baseline. It leaves out those that fail as they did before. */
+export const compareOn = (context: CheckContext, id: HostAddress): readonly Comparison[] =>
+  compareAll(context).get(id) ?? [];

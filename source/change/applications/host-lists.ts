@@ -1,0 +1,84 @@
+import { clean } from '../../base/text/clean.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { splitFirstWord } from '../../host/probe-fields.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { defineState, flagField, type SavedState, saveEach, withoutFields } from '../saved-state.ts';
+import { crowdsLockRecord } from './additions/saved-additions.ts';
+import { baselineState, NEVER_STOPPED, saveBaseline, savedBaseline } from './baseline.ts';
+import { decisionState } from './decisions.ts';
+import { downtimeState } from './downtimes.ts';
+import { endedState } from './ended.ts';
+import { applicationsOn } from './running.ts';
+
+// The lock record has room for the applications of a small site only. In a larger one, each host keeps its own part of
+// the saved state in a file, from which whoever resumes takes it back.
+
+const listState = defineState({ areOnHosts: flagField('applications-on-hosts') });
+
+const keysOf = (id: HostAddress): readonly string[] =>
+  [baselineState, decisionState, downtimeState, endedState].flatMap((state) => state.keys(id));
+
+const partOf = (saved: SavedState, id: HostAddress): SavedState =>
+  Object.fromEntries(keysOf(id).flatMap((key) => (saved[key] ? [[key, saved[key]]] : [])));
+
+/** Whether a resumed change has yet to read this host's list. */
+export const isListOnHost = (saved: SavedState, id: HostAddress): boolean =>
+  listState.read(saved).areOnHosts === true && baselineState.read(saved, id).lines === undefined;
+
+/** Returns the file that each host should have now: `change ID`, and then `KEY` before its lines of `KEY VALUE`. */
+export function formatHostLists(saved: SavedState, ids: readonly HostAddress[], change: string) {
+  const hosts = crowdsLockRecord(saved) ? ids.filter((id) => baselineState.read(saved, id).lines) : [];
+  return new Map(
+    hosts.map((id) => {
+      const lines = Object.entries(partOf(saved, id)).flatMap(([key, values]) => [
+        key,
+        ...values.map((value) => `${key} ${value}`),
+      ]);
+      return [id, [`change ${change}`, ...lines].join('\n')];
+    }),
+  );
+}
+
+/** Returns the state for the lock record once these hosts have their files. */
+export function withoutHostLists(saved: SavedState, ids: readonly HostAddress[]): SavedState {
+  if (ids.length === 0) return saved;
+  // A host may be rebooting in its turn. This much also makes an earlier release ask about it.
+  const turns = saveEach(ids, (id) => {
+    const { head, attachedCount } = baselineState.read(saved, id);
+    return savedBaseline(saved, id)?.stop === 'elsewhere'
+      ? {}
+      : baselineState.write({ head, attachedCount }, id);
+  });
+  return {
+    ...withoutFields(
+      saved,
+      saveEach(ids, (id) => partOf(saved, id)),
+    ),
+    ...turns,
+    ...listState.write({ areOnHosts: true }),
+  };
+}
+
+function parseHostList([first, ...lines]: readonly string[], change: string): SavedState {
+  if (first !== `change ${change}`) return {};
+  const byKey = Map.groupBy(lines.map(splitFirstWord), ([key]) => key);
+  return Object.fromEntries(
+    [...byKey].map(([key, rows]) => [key, rows.flatMap(([, value]) => clean(value, 1000) || [])]),
+  );
+}
+
+const LOST = { stop: 'elsewhere', stoppedAt: 0, backAt: NEVER_STOPPED, applications: [] } as const;
+
+/** Returns, as saved state, the lists that a resumed change lacked and has read by now. One that is gone is a gap. */
+export const adoptHostLists = (context: CheckContext, change: string): SavedState =>
+  saveEach([...context.readings.keys()], (id) => {
+    const { saved } = context;
+    const file = isListOnHost(saved, id) ? applicationsOn(context, id)?.keptLists : undefined;
+    if (file === undefined) return {};
+    const adopted = {
+      ...partOf(parseHostList(file.known ? file.value : [], change), id),
+      ...partOf(saved, id),
+    };
+    const baseline = savedBaseline(adopted, id);
+    return { ...adopted, ...saveBaseline(baseline ?? { ...LOST, isPartial: true }, id) };
+  });

@@ -1,0 +1,106 @@
+import { memoize } from '../../base/memoize.ts';
+import type { ContainerState } from '../../host/applications/container-states.ts';
+import { isBatchJob, isFinishedWork } from '../../host/applications/dependents.ts';
+import type { RelatedUnit } from '../../host/applications/units.ts';
+import type { Application, ListedContainer, Role } from './baseline.ts';
+import { containerFault, unitFault } from './health.ts';
+import { hasHealthCheck, nameStem, ownerOf, type SeenContainer, type Workload } from './workload.ts';
+
+// Lists what runs on a host. Everything is a service unless it is young and nothing keeps it running.
+
+/** What has run for longer is no short job. */
+const LONG_RUN = 300_000;
+
+/** Names that Docker has made up say nothing, and so are all alike. */
+const familyOf = (name: string): string => (/^[a-z]+_[a-z]+\d?$/.test(name) ? '' : nameStem(name));
+
+/** Counts the other containers of the same image and a similar name that have finished with 0 after `since`. */
+function countFinishedRuns({ containers = [], exits }: Workload, own: SeenContainer, since: number): number {
+  const stopped = containers
+    .filter(({ status }) => status === 'exited')
+    .map(({ id, exit, name, image }) => [id, { ...exit, name, image }] as const);
+  const isRestarted = (id: string) => containers.some((one) => one.id === id && one.status !== 'exited');
+  return [...new Map([...exits, ...stopped])].filter(
+    ([id, { code, at, name, image }]) =>
+      code === 0 &&
+      at > since &&
+      image === own.image &&
+      familyOf(name) === familyOf(own.name) &&
+      !isRestarted(id),
+  ).length;
+}
+
+/** Returns the unit that keeps a container running. One that starts container after container is a scheduler. */
+function keeperOf(workload: Workload, container: SeenContainer): RelatedUnit | undefined {
+  const owner = ownerOf(workload, container);
+  if (owner === undefined || isBatchJob(owner) || roleOfUnit(owner, workload.now) === 'job') return undefined;
+  // systemd gives whole seconds.
+  const activeAt = (owner.activeAt ?? workload.now) + 1_000;
+  const isScheduled =
+    container.isAutoRemoved &&
+    (container.startedAt - activeAt > LONG_RUN || countFinishedRuns(workload, container, activeAt) > 0);
+  return isScheduled ? undefined : owner;
+}
+
+export const hasPassedCheck = ({ health, checks }: ContainerState): boolean =>
+  health === 'healthy' || checks.some(({ hasPassed }) => hasPassed);
+
+function roleOfUnkeptContainer(workload: Workload, container: SeenContainer): Role {
+  const { hasRestartPolicy, isAutoRemoved, startedAt } = container;
+  if (hasRestartPolicy || workload.now - startedAt >= LONG_RUN) return 'service';
+  if (isAutoRemoved && !hasHealthCheck(container)) return 'job';
+  // A single predecessor may be the version that a deployment has replaced.
+  if (countFinishedRuns(workload, container, workload.now - LONG_RUN) > 1) return 'job';
+  return hasPassedCheck(container) ? 'service' : 'new';
+}
+
+export function roleOfUnit(unit: RelatedUnit, now: number): Role {
+  const { name, triggeredBy, isEnabled, restart, remainsAfterExit, activeAt } = unit;
+  const isKept = restart === 'always' || remainsAfterExit || !name.endsWith('.service');
+  if (triggeredBy.length > 0 && !isKept) return 'job';
+  return isKept || isEnabled || now - (activeAt ?? 0) >= LONG_RUN ? 'service' : 'new';
+}
+
+function listContainer(workload: Workload, container: SeenContainer): ListedContainer {
+  const { id, name, isUnnamed, link, aliases } = container;
+  const keeper = keeperOf(workload, container);
+  const isBroken = containerFault(container, workload.now) ?? (keeper && unitFault(keeper, workload.now));
+  const isKept = keeper !== undefined && roleOfUnit(keeper, workload.now) === 'service';
+  return {
+    kind: 'container',
+    id,
+    name,
+    unit: keeper?.name ?? null,
+    ...(keeper && isUnnamed && { isUnnamed }),
+    mark: isBroken ? 'broken' : 'expected',
+    role: isKept ? 'service' : roleOfUnkeptContainer(workload, container),
+    hasCheck: hasHealthCheck(container),
+    attachment: link ? { method: link.method, addresses: link.addresses } : null,
+    aliases,
+  };
+}
+
+function listUnit(unit: RelatedUnit, now: number): Application | readonly [] {
+  const isBroken = unitFault(unit, now) !== null;
+  if (isBatchJob(unit) || isFinishedWork(unit) || !(isBroken || unit.active === 'active')) return [];
+  return {
+    kind: 'unit',
+    name: unit.name,
+    mark: isBroken ? 'broken' : 'expected',
+    role: roleOfUnit(unit, now),
+  };
+}
+
+const byName = (a: Application, b: Application): number => a.name.localeCompare(b.name);
+
+/** Returns the units that stop with weave or keep a container on its network, and then all containers that are up. */
+export const listApplications = memoize((workload: Workload): readonly Application[] => {
+  const containers = (workload.containers ?? [])
+    .filter(({ status }) => ['running', 'restarting', 'paused'].includes(status))
+    .map((container) => listContainer(workload, container));
+  const keepers = containers.flatMap((one) => (one.attachment && ownerOf(workload, one)) ?? []);
+  const units = [...new Set([...workload.dependents, ...keepers])].flatMap((unit) =>
+    listUnit(unit, workload.now),
+  );
+  return [...units.sort(byName), ...containers.sort(byName)];
+});

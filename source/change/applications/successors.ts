@@ -1,0 +1,49 @@
+import { findSuccessor } from '../../host/applications/container-states.ts';
+import { type Baseline, isContainer, type ListedContainer } from './baseline.ts';
+import { runningContainers, type SeenContainer, type Workload } from './workload.ts';
+
+/** A host before and after. */
+export type HostPair = { readonly baseline: Baseline; readonly workload: Workload };
+
+/** The container that stands for one from before, and the host that has it. */
+export type Successor = HostPair & { readonly container: SeenContainer };
+
+/** Matches the containers of one host by their ids and names. `fresh` are the new ones that this leaves over. */
+function matchOnHost(host: HostPair) {
+  const { baseline, workload } = host;
+  const listed = workload.containers ? baseline.applications.filter(isContainer) : [];
+  const owners = new Map<SeenContainer, ListedContainer>();
+  for (const before of listed) {
+    const container = findSuccessor(before, workload.containers ?? []);
+    if (container && (container.id === before.id || !owners.has(container))) owners.set(container, before);
+  }
+  const matches = new Map([...owners].map(([container, before]) => [before, { ...host, container }]));
+  return {
+    matches,
+    gone: listed.filter((before) => matches.get(before)?.container.status !== 'running'),
+    fresh: runningContainers(workload)
+      .filter((container) => !owners.has(container) && container.startedAt >= baseline.stoppedAt)
+      .map((container) => ({ ...host, container })),
+  };
+}
+
+/**
+ * Finds each container of the baselines again: by its id or name, or else as a new one on any host that shares an
+ * alias with it. No container stands for two, so a replica never covers for another.
+ */
+export function matchContainers(hosts: readonly HostPair[]): ReadonlyMap<ListedContainer, Successor> {
+  const local = hosts.map(matchOnHost);
+  const anywhere = { gone: local.flatMap(({ gone }) => gone), fresh: local.flatMap(({ fresh }) => fresh) };
+  const replacements = new Map<ListedContainer, Successor>();
+  const taken = new Set<Successor>();
+  for (const { gone, fresh } of [...local, anywhere])
+    for (const before of gone.filter((one) => !replacements.has(one))) {
+      const successor = fresh.find(
+        (one) => !taken.has(one) && one.container.aliases.some((alias) => before.aliases.includes(alias)),
+      );
+      if (successor === undefined) continue;
+      replacements.set(before, successor);
+      taken.add(successor);
+    }
+  return new Map([...local.flatMap(({ matches }) => [...matches]), ...replacements]);
+}

@@ -1,0 +1,149 @@
+import type { Millis } from '../../base/time.ts';
+import { isBatchJob } from '../../host/applications/dependents.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
+import type { SavedState } from '../saved-state.ts';
+import {
+  type Application,
+  type Baseline,
+  isContainer,
+  isOwed,
+  mergeApplications,
+  NEVER_STOPPED,
+  saveBaseline,
+  savedBaseline,
+} from './baseline.ts';
+import { type Comparison, compareOn } from './compare.ts';
+import { saveDecision } from './decisions.ts';
+import { saveDowntimes } from './downtimes.ts';
+import { endedState } from './ended.ts';
+import { forgetRecovered } from './guard.ts';
+import { isAbsence } from './health.ts';
+import { isListOnHost } from './host-lists.ts';
+import { listApplications } from './list.ts';
+import { hostTime, whyUnlisted } from './running.ts';
+import { owedUnits, type StoppingChange } from './stopped-units.ts';
+import { WHOLE_LIST } from './wait.ts';
+import { workloadOn } from './workload.ts';
+
+// Carries the baseline of a host through a change. Each function returns saved state.
+
+/** At the pre-check, so that a failure before the first stop is noticed even if it leaves no trace. */
+export function openBaseline(context: CheckContext, id: HostAddress): SavedState {
+  if (savedBaseline(context.saved, id) || isListOnHost(context.saved, id)) return {};
+  const workload = workloadOn(context, id);
+  const applications = listApplications(workload);
+  return saveBaseline(
+    {
+      stop: 'elsewhere',
+      stoppedAt: Math.round(workload.now),
+      backAt: NEVER_STOPPED,
+      applications,
+      isPartial: false,
+    },
+    id,
+  );
+}
+
+const isOver = ({ verdict: { state } }: Comparison): boolean => state === 'ended' || state === 'deleted';
+
+function asOwed(application: Application): Application {
+  if (isOwed(application)) return application;
+  const owesNoHealth = isContainer(application) && application.mark === 'broken';
+  return { ...application, mark: 'owed', ...(owesNoHealth && { hasCheck: false }) };
+}
+
+/** Returns what runs now, and what is not back: a fresh list alone would take that for broken, or forget it. */
+function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline): readonly Application[] {
+  const compared = compareOn(context, id);
+  const missing = compared.filter((one) => isAbsence(one.verdict) && !isOver(one));
+  const carried = missing.flatMap(({ application, verdict: { state } }) => {
+    if (state === 'unknown' || state === 'unproved') return application;
+    return backAt === NEVER_STOPPED ? [] : asOwed(application);
+  });
+  // Restarts that the outage has caused make no crash loop.
+  const back = new Set(
+    compared.flatMap(({ application, current, verdict }) =>
+      verdict.state === 'back' ? (current ?? application).name : [],
+    ),
+  );
+  const running = listApplications(workloadOn(context, id)).map(
+    (one): Application => (back.has(one.name) ? { ...one, mark: 'expected' } : one),
+  );
+  // A restart makes a service young again, and leaves finished containers like those of a job.
+  const services = new Set(
+    compared.flatMap(({ application: { role, name } }) => (role === 'service' ? name : [])),
+  );
+  return mergeApplications(
+    carried,
+    running.map((one) => (services.has(one.name) ? { ...one, role: 'service' } : one)),
+  );
+}
+
+/** Once a step has waited and asked, the host's turn is over, and what has ended leaves its list. */
+export function settleBaseline(context: CheckContext, id: HostAddress): SavedState {
+  const { saved } = context;
+  const baseline = savedBaseline(saved, id);
+  if (
+    baseline === null ||
+    baseline.backAt === null ||
+    isListOnHost(saved, id) ||
+    hostTime(context, id) === null
+  )
+    return {};
+  const ended = compareOn(context, id).flatMap((one) => (isOver(one) ? one.application.name : []));
+  const { names = [] } = endedState.read(saved, id);
+  return {
+    ...saveBaseline({ ...baseline, stop: 'elsewhere', applications: renewList(context, id, baseline) }, id),
+    ...(ended.length > 0 && endedState.write({ names: [...new Set([...names, ...ended])] }, id)),
+    ...(baseline.isPartial && saveDecision(saved, 'waived', [{ host: id, name: WHOLE_LIST }])),
+  };
+}
+
+/** At a stop of weave. A retry keeps the list of the first attempt, whose losses a new list would hide. */
+export function captureBaseline(
+  context: CheckContext,
+  id: HostAddress,
+  stop: Baseline['stop'],
+  change: StoppingChange,
+): SavedState {
+  const now = hostTime(context, id);
+  if (now === null || isListOnHost(context.saved, id)) return {};
+  const workload = workloadOn(context, id);
+  const isOwn = stop !== 'elsewhere';
+  const settled = settleBaseline(context, id);
+  const earlier = savedBaseline({ ...context.saved, ...settled }, id);
+  const owed = (isOwn ? owedUnits(context, id, change) : [])
+    .filter((unit) => !isBatchJob(unit))
+    .map(({ name }): Application => ({ kind: 'unit', name, mark: 'owed', role: 'service' }));
+  const applications = [earlier?.applications ?? [], listApplications(workload)].reduce(
+    mergeApplications,
+    owed,
+  );
+  const isPartial =
+    earlier?.isPartial || (isOwn && !workload.containers && whyUnlisted(context, id) !== null);
+  if (earlier === null && applications.length === 0 && !isPartial) return {};
+  const turn =
+    earlier?.backAt === null
+      ? { stop: earlier.stop === 'elsewhere' ? stop : earlier.stop, stoppedAt: earlier.stoppedAt }
+      : { stop, stoppedAt: now };
+  return { ...settled, ...saveBaseline({ ...turn, backAt: null, applications, isPartial }, id) };
+}
+
+/** At a step that follows a start of weave. */
+export function noteWeaveIsBack(context: CheckContext, id: HostAddress): SavedState {
+  const baseline = savedBaseline(context.saved, id);
+  if (baseline?.backAt !== null || isListOnHost(context.saved, id)) return {};
+  return saveBaseline({ ...baseline, backAt: hostTime(context, id) }, id);
+}
+
+/** While a step waits, since Docker soon forgets a health check. Only a reading from `since` on counts. */
+export function observeHost(context: CheckContext, id: HostAddress, since: Millis): SavedState {
+  if ((context.readings.get(id)?.at ?? 0) < since || isListOnHost(context.saved, id)) return {};
+  const baseline = savedBaseline(context.saved, id);
+  const hasOutage = baseline !== null && baseline.backAt !== null && baseline.backAt !== NEVER_STOPPED;
+  return {
+    ...forgetRecovered(context, id),
+    ...(hasOutage && saveDowntimes(context.saved, id, baseline, compareOn(context, id))),
+  };
+}
