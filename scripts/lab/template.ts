@@ -31,6 +31,23 @@ export const importWebImage = async (host: Host): Promise<void> => {
   });
 };
 
+/** Makes an image on a host from some of its own programs, such as etcd or haproxy, with busybox for all other commands. */
+export const importPrograms = async (
+  host: Host,
+  image: string,
+  programs: readonly string[],
+): Promise<void> => {
+  await host.run(`root=$(mktemp -d)
+    for name in busybox ${programs.join(' ')}; do
+      program=$(command -v "$name")
+      cp --parents -L "$program" $(ldd "$program" | grep -o '/[^ ]*') "$root"
+    done
+    mkdir -p "$root/bin" "$root/tmp"
+    chroot "$root" "$(command -v busybox)" --install -s /bin
+    tar -cC "$root" . | docker import - ${image}
+    rm -r "$root"`);
+};
+
 /** Loads the images on one host, and keeps the parts of Docker's folder that hold them. */
 const unpackImages = async (platform: Platform, docker: string): Promise<void> => {
   const { version, system } = platform;
@@ -59,6 +76,8 @@ const unpackImages = async (platform: Platform, docker: string): Promise<void> =
 export const prepareTemplate = async (platform: Platform): Promise<void> => {
   const { root, docker } = templateOf(platform);
   if (!existsSync(root)) await installDebian(platform, root);
+  if (!existsSync(`${root}/usr/bin/etcd`))
+    throw new Error(`The template ${root} is too old: it has no etcd. Take all labs down, and delete it.`);
   const isCurrent =
     existsSync(docker) && statSync(docker).ctimeMs > statSync(filesOf(platform.version).images).ctimeMs;
   if (!isCurrent) await unpackImages(platform, docker);

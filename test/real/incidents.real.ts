@@ -6,6 +6,7 @@ import { connectionLimit } from './incidents/connection-limit.ts';
 import { addOnDocker29, createOnDocker29 } from './incidents/docker-29.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
+import { etcdRestart } from './incidents/etcd-quorum.ts';
 import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
 import { liveRestore } from './incidents/live-restore.ts';
@@ -31,6 +32,7 @@ const incidents = {
   'lost-console': lostConsole,
   'as-by-hand': asByHand,
   replicas,
+  'etcd-restart': etcdRestart,
   'live-restore': liveRestore,
   'lost-expose': lostExpose,
   'connection-limit': connectionLimit,
