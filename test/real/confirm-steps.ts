@@ -15,7 +15,7 @@ type ManualWork = () => Promise<void>;
 const boxTitle = (text: string): string => /┏━ (.*?) ━*┓/.exec(text)?.[1] ?? '';
 
 /** The key by which a person goes on, according to the key bar. It never overrides, skips or retries. */
-const nextKey = (text: string): string | undefined => {
+export const nextKey = (text: string): string | undefined => {
   if (/read to the end/i.test(text)) return ' ';
   const keyBar = text.split('\n').at(-1) ?? '';
   return /^ ?([ay]) \w/.exec(keyBar)?.[1];
@@ -34,11 +34,15 @@ const typeWord = async (screen: Screen, word: string): Promise<void> => {
 const isAtMaintenance = (operator: Operator): boolean =>
   /^work\b/.test(operator.journal().findLast((entry) => entry.kind === 'arrived')?.step ?? '');
 
-/** Accepts each warning and confirms each step, until the change has ended. Throws if it fails or is stuck. */
+/**
+ * Accepts each warning and confirms each step, until the change has ended or asks a question that `staysOpen`.
+ * Throws if it fails or is stuck.
+ */
 export const confirmSteps = async (
   screen: Screen,
   operator: Operator,
   manual?: ManualWork,
+  staysOpen?: (text: string) => boolean,
 ): Promise<void> => {
   let pendingWork = manual;
   let lastKey = Date.now();
@@ -64,6 +68,7 @@ export const confirmSteps = async (
     const key = nextKey(text);
     if (!word && (!key || key !== nextKey(before))) continue;
     operator.see(text);
+    if (staysOpen?.(text)) return;
     if (word) await typeWord(screen, word);
     else if (pendingWork && key === 'y' && isAtMaintenance(operator)) {
       await pendingWork();

@@ -6,7 +6,7 @@ import { connectionLimit } from './incidents/connection-limit.ts';
 import { addOnDocker29, createOnDocker29 } from './incidents/docker-29.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
-import { etcdRestart } from './incidents/etcd-quorum.ts';
+import { etcdLateFailure, etcdRestart, etcdStopped, etcdUnhealthy } from './incidents/etcd-quorum.ts';
 import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
 import { liveRestore } from './incidents/live-restore.ts';
@@ -33,6 +33,9 @@ const incidents = {
   'as-by-hand': asByHand,
   replicas,
   'etcd-restart': etcdRestart,
+  'etcd-unhealthy': etcdUnhealthy,
+  'etcd-stopped': etcdStopped,
+  'etcd-late-failure': etcdLateFailure,
   'live-restore': liveRestore,
   'lost-expose': lostExpose,
   'connection-limit': connectionLimit,

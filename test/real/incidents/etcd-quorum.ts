@@ -1,7 +1,9 @@
+import { setTimeout } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { Host } from '../../../scripts/lab/host.ts';
 import { onAll } from '../../../scripts/lab/processes.ts';
-import { runChange } from '../confirm-steps.ts';
+import type { Screen } from '../../support/program/pty.ts';
+import { confirmSteps, nextKey, runChange } from '../confirm-steps.ts';
 import { Etcd, memberOn } from '../etcd.ts';
 import type { Incident } from '../incident.ts';
 import type { Site } from '../site.ts';
@@ -9,6 +11,9 @@ import { weaveStartedAt } from '../statements.ts';
 
 /** How long (s) writes may pause. It leaves room for the election of a leader on a busy machine. */
 const LONGEST_PAUSE = 10;
+
+/** How long (ms) the hosts are watched after a key that must stop nothing. */
+const WATCH_TIME = 30_000;
 
 /** Expects that writes go on during `work`, and that the `serving` members have all of them afterwards. */
 async function expectQuorumThrough(
@@ -48,5 +53,77 @@ export const etcdRestart: Incident = {
       const nextStop = turns[index + 1]?.stopped ?? Date.now();
       expect(back?.at, `the first write of ${memberOn(host)} after its turn`).toBeLessThan(nextStop);
     }
+  },
+};
+
+/** Opens `restart --all`, and answers `y` up to the first warning or the first stop, where `atQuestion` takes over. */
+async function beginRestart(
+  { operator }: Site,
+  atQuestion: (screen: Screen) => Promise<void>,
+): Promise<void> {
+  const screen = operator.open(['restart', '--all']);
+  try {
+    await confirmSteps(
+      screen,
+      operator,
+      undefined,
+      (text) => nextKey(text) === 'a' || /Restart weave on \S+\?/.test(text),
+    );
+    await atQuestion(screen);
+  } finally {
+    operator.see(screen.text());
+    screen.kill();
+  }
+}
+
+/** Presses `y` while the member on `out` is out. Weave must stop nowhere, and a question must warn of that member. */
+async function expectYesStopsNothing(site: Site, etcd: Etcd, screen: Screen, out: Host): Promise<void> {
+  const serving = site.peers.filter((host) => host !== out);
+  await expectQuorumThrough(site, etcd, serving, async () => {
+    screen.type('y');
+    await setTimeout(WATCH_TIME);
+  });
+  const expectNoStop = async () => {
+    const stops = (await onAll(site.peers, lastRestart)).filter(({ stopped }) => !Number.isNaN(stopped));
+    expect(
+      stops.map(({ host }) => host.name),
+      `where weave was stopped while ${memberOn(out)} was out`,
+    ).toEqual([]);
+  };
+  await expectNoStop();
+  const question = await screen.until((text) => nextKey(text) !== undefined);
+  // A slow console may have come to this question only after a stop.
+  await expectNoStop();
+  expect(question, 'the question').toMatch(new RegExp(`▲[^✔•]*${memberOn(out)}`));
+}
+
+/** The member on the last peer is out before the change, so the first turn would end the quorum. */
+const outAlready = (fault: 'freeze' | 'stop'): Incident => ({
+  peers: 3,
+  play: async (site) => {
+    const etcd = await Etcd.start(site);
+    const out = site.host(3);
+    await etcd[fault](out);
+    await beginRestart(site, async (screen) => {
+      await expectYesStopsNothing(site, etcd, screen, out);
+      expect(nextKey(screen.text()), 'the key that goes on').toBe('a');
+    });
+  },
+});
+
+export const etcdUnhealthy = outAlready('freeze');
+export const etcdStopped = outAlready('stop');
+
+/** A member turns unhealthy while the question that stops another one is open. */
+export const etcdLateFailure: Incident = {
+  peers: 3,
+  play: async (site) => {
+    const etcd = await Etcd.start(site);
+    const out = site.host(3);
+    await beginRestart(site, async (screen) => {
+      expect(screen.text(), 'the question while all members are healthy').toContain('Restart weave on h1?');
+      await etcd.freeze(out);
+      await expectYesStopsNothing(site, etcd, screen, out);
+    });
   },
 };
