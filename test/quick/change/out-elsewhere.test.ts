@@ -105,7 +105,7 @@ describe('the plan of a stop on h2', () => {
       lines,
       'h1',
       { attached },
-      withFacts(onH2, 'h2', { sockets: known({ open, isWhole: true }) }),
+      withFacts(onH2, 'h2', { sockets: known({ open: [...open], isWhole: true }) }),
     );
     expect(inPlan(context)).toMatch(/^warn: web .*connected to store2.* store1 .* kv .*out, too: mail on h1/);
   });
