@@ -113,7 +113,7 @@ describe('in simulated time', () => {
       const first = await begin(anna, { kind: 'restart-all', target: null, reason: '' });
       await confirm(first, `stop:${h1}`);
       await confirm(first, `stop:${h2}`);
-      await untilShown(first, /^waiting/);
+      await untilShown(first, /^waiting.*applications\.1\ds/s);
       await anna.close();
       if (losesList) peers[0]?.files.remove(`${hostPaths.stateDir}/applications`);
 

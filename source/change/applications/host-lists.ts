@@ -27,7 +27,8 @@ export const isListOnHost = (saved: SavedState, id: HostAddress): boolean =>
 
 /** Returns the file that each host should have now: `change ID`, and then `KEY` before its lines of `KEY VALUE`. */
 export function formatHostLists(saved: SavedState, ids: readonly HostAddress[], change: string) {
-  const hosts = crowdsLockRecord(saved) ? ids.filter((id) => baselineState.read(saved, id).lines) : [];
+  const isNeeded = ids.some((id) => savedBaseline(saved, id)) && crowdsLockRecord(saved);
+  const hosts = isNeeded ? ids.filter((id) => !isListOnHost(saved, id)) : [];
   return new Map(
     hosts.map((id) => {
       const lines = Object.entries(partOf(saved, id)).flatMap(([key, values]) => [
@@ -39,9 +40,8 @@ export function formatHostLists(saved: SavedState, ids: readonly HostAddress[], 
   );
 }
 
-/** Returns the state for the lock record once these hosts have their files. */
+/** Returns the state for the lock record once these hosts have their files. The others may have older ones. */
 export function withoutHostLists(saved: SavedState, ids: readonly HostAddress[]): SavedState {
-  if (ids.length === 0) return saved;
   // A host may be rebooting in its turn. This much also makes an earlier release ask about it.
   const turns = saveEach(ids, (id) => {
     const { head, attachedCount } = baselineState.read(saved, id);
@@ -59,15 +59,15 @@ export function withoutHostLists(saved: SavedState, ids: readonly HostAddress[])
   };
 }
 
-function parseHostList([first, ...lines]: readonly string[], change: string): SavedState {
-  if (first !== `change ${change}`) return {};
+function parseHostList([first, ...lines]: readonly string[], change: string): SavedState | null {
+  if (first !== `change ${change}`) return null;
   const byKey = Map.groupBy(lines.map(splitFirstWord), ([key]) => key);
   return Object.fromEntries(
     [...byKey].map(([key, rows]) => [key, rows.flatMap(([, value]) => clean(value, 1000) || [])]),
   );
 }
 
-const LOST = { stop: 'elsewhere', stoppedAt: 0, backAt: NEVER_STOPPED, applications: [] } as const;
+const EMPTY = { stop: 'elsewhere', stoppedAt: 0, backAt: NEVER_STOPPED, applications: [] } as const;
 
 /** Returns, as saved state, the lists that a resumed change lacked and has read by now. One that is gone is a gap. */
 export const adoptHostLists = (context: CheckContext, change: string): SavedState =>
@@ -75,10 +75,10 @@ export const adoptHostLists = (context: CheckContext, change: string): SavedStat
     const { saved } = context;
     const file = isListOnHost(saved, id) ? applicationsOn(context, id)?.keptLists : undefined;
     if (file === undefined) return {};
-    const adopted = {
-      ...partOf(parseHostList(file.known ? file.value : [], change), id),
-      ...partOf(saved, id),
+    const kept = file.known ? parseHostList(file.value, change) : null;
+    const adopted = { ...partOf(kept ?? {}, id), ...partOf(saved, id) };
+    return {
+      ...adopted,
+      ...saveBaseline(savedBaseline(adopted, id) ?? { ...EMPTY, isPartial: kept === null }, id),
     };
-    const baseline = savedBaseline(adopted, id);
-    return { ...adopted, ...saveBaseline(baseline ?? { ...LOST, isPartial: true }, id) };
   });

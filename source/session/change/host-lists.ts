@@ -18,11 +18,14 @@ export function createListWriter({ lock, shellOf }: HostAccess) {
 
   const write = async ({ id: change, procedure: { hosts } }: Run, saved: SavedState): Promise<SavedState> => {
     const lists = [...formatHostLists(saved, hostAddresses(hosts), change)];
-    const changed = lists.filter(([id, text]) => written.get(id) !== text && lock.fenceOf(id).ok);
+    if (lists.length === 0) return saved;
+    const { unlocked, record } = lock.report();
+    // A host that has lost our lock is probably down, and would only delay the record.
+    const changed = lists.filter(([id, text]) => written.get(id) !== text && !unlocked.has(id));
     await Promise.all(
       changed.map(async ([id, text]) => {
         written.delete(id);
-        const command = keepList(requireHost(hosts, id), recordPrefix(lock.report().record), text);
+        const command = keepList(requireHost(hosts, id), recordPrefix(record), text);
         if (succeeded(await shellOf(id).change(command))) written.set(id, text);
       }),
     );
