@@ -7,7 +7,7 @@ import type { ActiveChange } from '../../source/session/change/model.ts';
 import { textOf } from '../support/plans/messages.ts';
 import { type SeatParts, takeSeat } from './seat.ts';
 
-type Parts = SeatParts & {
+export type DriveParts = SeatParts & {
   /** How long the person looks at a step that doesn't move. */
   readonly patience: number;
   /** Whether they skip an optional step that is stuck, and go on without a host. */
@@ -19,7 +19,7 @@ type Parts = SeatParts & {
  * A careless person at a change: accepts every warning, calls any peer dead, retries, skips what is stuck, and presses `y` out of
  * turn. They never override a check. Resolves with what stood in the way, or null if the change is finished.
  */
-export const drive = async (change: ActiveChange, parts: Parts): Promise<string | null> => {
+export const drive = async (change: ActiveChange, parts: DriveParts): Promise<string | null> => {
   const { turn, process, history, log, patience, skips, addressOf, reboot } = parts;
   const seat = takeSeat(change, parts);
   const { screen } = seat;

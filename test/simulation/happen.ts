@@ -2,21 +2,25 @@ import { changes } from './changes.ts';
 import { handwork, type Workplace } from './colleague/handwork.ts';
 import { hostFaults } from './faults.ts';
 import type { Person } from './person.ts';
-import { type Event, lies, type Verb } from './schedule.ts';
+import { type Event, type Lie, lies, type Verb } from './schedule.ts';
+import type { Workloads } from './services/workloads.ts';
 import type { Host } from './world/host.ts';
 
 const isIn = <T extends object>(table: T, verb: Verb): verb is Verb & keyof T => verb in table;
+
+const isLie = (verb: Verb): verb is Lie => lies.some((one) => one === verb);
 
 /** The faults that keep the truth from a console. */
 export const blinding: readonly Verb[] = ['cut', 'mute', 'slow', 'hang', 'suspend', 'freeze', ...lies];
 
 /** Lets one event of a schedule happen. */
 export const happen = (
-  { verb, lasts }: Event,
+  event: Event,
   person: Person | undefined,
   hosts: readonly Host[],
-  site: Workplace,
+  site: Workplace & { readonly workloads: Workloads },
 ): void => {
+  const { verb, lasts, service } = event;
   const routes = person?.routes.filter(({ host }) => hosts.includes(host)) ?? [];
   switch (verb) {
     case 'resume':
@@ -53,9 +57,11 @@ export const happen = (
       break;
     }
     default:
-      if (isIn(changes, verb)) person?.begin(changes[verb](...hosts.map(({ address }) => address)));
+      if (service) for (const host of hosts) site.workloads.happen(event, service, host);
+      else if (isIn(changes, verb)) person?.begin(changes[verb](...hosts.map(({ address }) => address)));
       else if (isIn(hostFaults, verb)) for (const host of hosts) hostFaults[verb](host, lasts);
       else if (isIn(handwork, verb)) for (const host of hosts) handwork[verb](host, site);
-      else for (const host of hosts) host.lie(verb, lasts);
+      else if (isLie(verb)) for (const host of hosts) host.lie(verb, lasts);
+      else throw new Error(`The simulation has no model of ${verb}.`);
   }
 };

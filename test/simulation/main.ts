@@ -6,6 +6,7 @@ import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
 import { type Player, type RunResult, search } from './search.ts';
+import { generateServices } from './services/generate.ts';
 
 const whole = (least: number, most: number) => (text: string) => {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
@@ -20,7 +21,9 @@ const scheduleIn = (text: string): Schedule => {
   }
 };
 
-const { runs, seed, workers, plant, schedule, badDays, colleague } = new Command('npm run simulate --')
+const { runs, seed, workers, plant, schedule, badDays, colleague, services } = new Command(
+  'npm run simulate --',
+)
   .description('Runs randomised fault-injection tests in simulated time. See docs/development/simulation.md.')
   .option('--runs <count>', 'how many schedules', whole(1, 10_000_000), 1_000)
   .option('--seed <number>', 'the seed of the first schedule; the others follow it', whole(0, 2 ** 32 - 1), 1)
@@ -28,6 +31,12 @@ const { runs, seed, workers, plant, schedule, badDays, colleague } = new Command
   .option('--bad-days', 'draw faults that stay, for an operator who only follows the screens')
   .addOption(
     new Option('--colleague', 'draw lives of a cluster that is also changed by hand').conflicts('badDays'),
+  )
+  .addOption(
+    new Option('--services', 'draw changes under services that fail or are deployed').conflicts([
+      'badDays',
+      'colleague',
+    ]),
   )
   .addOption(new Option('--plant <name>', 'plant a fault in the product').choices(Object.keys(plants)))
   .addOption(
@@ -45,6 +54,7 @@ const { runs, seed, workers, plant, schedule, badDays, colleague } = new Command
     schedule?: Schedule;
     badDays?: true;
     colleague?: true;
+    services?: true;
   }>();
 
 const verdict = ({ violation }: RunResult): string =>
@@ -64,7 +74,7 @@ const simulate = async (players: readonly Player[]): Promise<readonly [code: num
     seed,
     runs,
     players,
-    colleague ? generateLife : badDays && generateBadDay,
+    (services && generateServices) ?? (colleague && generateLife) ?? (badDays && generateBadDay),
   );
   if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
   const lines = scheduleLines(failure.schedule);

@@ -14,6 +14,7 @@ import type { Turn } from './invariants/commands.ts';
 import { listIn } from './invariants/files.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
+import { driveUnderServices } from './services/operator.ts';
 import { formerAddress } from './world/addresses.ts';
 import type { Cluster } from './world/cluster.ts';
 import type { Route } from './world/connection.ts';
@@ -31,6 +32,8 @@ export type Site = Cluster & {
   readonly isLiteral: boolean;
   /** Whether hosts also come and go by hand. The operators then know which of them are meant to be peers. */
   readonly hasColleague: boolean;
+  /** Whether the run has the trait `services`. */
+  readonly hasServices: boolean;
   /** Returns when the last fault so far is over. */
   readonly calmAt: () => number;
   /** Whether the run began with two clusters. */
@@ -149,7 +152,7 @@ export class Person {
       configured: (knowsMove ? addresses : addresses.map(formerAddress)).map((one) => this.#wordFor(one)),
       ...(this.#hasEditedConfig && { loginOf: (word: string) => this.#wordFor(word, this.#style) }),
       usesLogins: this.#style === 'login',
-      readsAuditLogs: isLiteral,
+      readsAuditLogs: isLiteral || this.#site.hasServices,
       tapOf: (host) => tap(this, host),
       onEntry: (entry) => onEntry(this, entry),
     });
@@ -183,7 +186,7 @@ export class Person {
       objections: [],
     };
     history.opened(this.turn.change.wish, hosts);
-    return drive(started.maintenance, {
+    return (this.#site.hasServices ? driveUnderServices : drive)(started.maintenance, {
       turn: this.turn,
       process,
       history,

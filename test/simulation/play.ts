@@ -16,12 +16,14 @@ import { oneOwner } from './invariants/owners.ts';
 import { resultJudge } from './invariants/result.ts';
 import { demandResumable } from './invariants/resumable.ts';
 import { watchSecrets } from './invariants/secrets.ts';
+import { watchServices } from './invariants/services.ts';
 import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
 import { demandWayOut } from './invariants/way-out.ts';
 import { Log } from './log.ts';
 import { Person } from './person.ts';
 import { people as names, type Schedule } from './schedule.ts';
+import { Workloads } from './services/workloads.ts';
 import { startCluster } from './world/cluster.ts';
 import { callsOf, type Host, isChange } from './world/host.ts';
 import { withoutKeeping } from './world/job-script.ts';
@@ -44,7 +46,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const startedAt = world.now;
   const log = new Log(() => world.now - startedAt);
   for (const line of describeNaming(cluster.naming)) log.say(line);
-  const history = new History(hosts.slice(0, peers));
+  const history = new History(hosts.slice(0, peers), () => world.now);
   const judgeCommand = commandJudge(hosts, history, log);
   const judgeResult = resultJudge(hosts, history, log);
   const links = watchLinks(cluster, log);
@@ -52,7 +54,10 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const secrets = watchSecrets(hosts, log);
   const outages = watchOutages(log);
   const applications = watchApplications(history, log);
+  const workloads = new Workloads(world);
+  const services = watchServices(schedule, { hosts, workloads, history }, log);
   const invariants = [
+    services.follow,
     applications.follow,
     outages.follow,
     secrets.follow,
@@ -73,7 +78,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const fire = (trigger: string, sender?: Person, receiver?: Host): void => {
     for (const event of events) {
       if (event.trigger !== trigger || (isRecovery && event.verb !== 'come-back')) continue;
-      calmAt = Math.max(calmAt, world.now + event.delay + event.lasts);
+      calmAt = Math.max(calmAt, world.now + event.delay + (event.service ? 0 : event.lasts));
       world.after(event.delay, () => {
         log.say(`* ${event.text}`);
         log.count('events', event.verb);
@@ -138,6 +143,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         };
         reach('sent');
         log.say(`${person.name} sends ${name} to ${host.id}`);
+        services.sent(turn, host, name);
         const judge = judgeCommand(turn, host, withoutKeeping(call));
         const ran = (ended: Result) => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
@@ -174,6 +180,8 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     isStrict: traits.includes('strict'),
     isLiteral: traits.includes('literal'),
     hasColleague: traits.includes('colleague'),
+    hasServices: traits.includes('services'),
+    workloads,
     calmAt: () => calmAt,
     wasSplit: traits.includes('apart'),
     hasMoved: traits.includes('moved'),
@@ -222,11 +230,11 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   process.on('unhandledRejection', onError);
   try {
     fire('start');
-    await runUntilCalm(site.isLiteral ? 0 : REST);
+    await runUntilCalm(site.isLiteral || site.hasServices ? 0 : REST);
     isRecovery = !site.hasColleague;
     if (site.hasColleague) await liveThroughRounds();
     else if (site.isLiteral) await demandWaysOut();
-    else
+    else if (!site.hasServices)
       await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
     secrets.judge();
   } catch (error) {

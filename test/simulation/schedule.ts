@@ -3,7 +3,7 @@
 // A header looks like `seed 7 peers 3 spares 2 encrypted`. The hosts are h1, h2 and so on. Those after the last peer are
 // spares, of which there is one by default.
 //
-// An event is `WHEN VERB [WHO] [HOSTS] [TIME]`, where TIME is how long it lasts. WHEN is a time, or a trigger that may have a
+// An event is `WHEN VERB [WHO or SERVICE] [HOSTS] [TIME]`, where TIME is how long it lasts. WHEN is a time, or a trigger that may have a
 // delay, as in `ran:change#3+11s`:
 //
 //   12s                   12 s after the start of the run
@@ -16,6 +16,10 @@
 //
 // `change` matches any command except those of the lock and `traffic`. After a trigger, WHO may be `sender` and HOSTS may be
 // `receiver`: the console and the host of that command. `heir` is the peer that has gained addresses.
+//
+// SERVICE is a name. Where a service or a job is first run, its traits follow, as in `kv:majority:check`.
+
+import { type ServiceSpec, serviceTraits } from './services/traits.ts';
 
 export const people = ['anna', 'ben', 'cleo'] as const;
 
@@ -96,6 +100,9 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `offline`, `drift`, `write-back`: a host can't pull images, somebody edits its config files, or it gets its first PEERS back.
  * - `allocate`, `containers`: a container gets an address, or four start through the proxy, `weave attach` and the plugin.
  * - `replicas`, `stop-app`, `break-app`: a host gets an application under a unit, somebody stops that, or it can't start for a while.
+ * - `service`, `jobs`: a host gets a replica of a service, or short jobs that start all the time.
+ * - `hang-replica`, `crash-replica`, `stop-replica`: a replica runs without serving, exits with 1 at each start, or is stopped by hand.
+ * - `redeploy`, `roll-out`: a colleague recreates a container, or starts one of another name and deletes the old one when that is well.
  * - `lie-stale`, `lie-garbage`, `lie-done`: a host repeats old answers, truncates them, or reports a command that it didn't run.
  * - `lie-peers`, `lie-unlocked`: a host shows a PEERS that lists only itself, or a free lock.
  */
@@ -105,6 +112,8 @@ const forms = {
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', 'break-app', ...cutOffs, ...lies],
+  'SERVICE HOSTS': ['service', 'jobs', 'redeploy', 'roll-out', 'delete-replica'],
+  'SERVICE HOSTS TIME': ['hang-replica', 'crash-replica', 'stop-replica'],
   HOSTS: [
     'die',
     'come-back',
@@ -134,6 +143,7 @@ export type Event = {
   /** Hosts, `all`, or the `receiver` of the trigger. */
   readonly hosts: readonly string[];
   readonly lasts: number;
+  readonly service?: ServiceSpec;
 };
 
 /**
@@ -147,6 +157,7 @@ export type Event = {
  * - `two-networks`: the hosts have a second address, by which alone some or all configs know them.
  * - `literal`: operators only follow the screens, and the invariant `way-out` must hold.
  * - `colleague`: with `literal`, each `seen:calm` is a round in the cluster's life, and `true-advice` must hold.
+ * - `services`: operators wait for applications, and the run ends with its change.
  * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
 const traits = [
@@ -159,6 +170,7 @@ const traits = [
   'strict',
   'literal',
   'colleague',
+  'services',
 ] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
@@ -191,11 +203,13 @@ const parseEvent = (text: string, hostCount: number): Event => {
   const host = `h(?:${Array.from({ length: hostCount }, (_, at) => at + 1).join('|')})`;
   const pattern = form
     .replace('WHO', `(?<who>${people.join('|')}${sender})`)
+    .replace('SERVICE', `(?<service>[a-z]+(?::(?:${serviceTraits.join('|')}))*)`)
     .replace('HOSTS', `(?<hosts>${host}(?:,${host})*|all|heir${receiver})`)
     .replace('TIME', `(?<lasts>${TIME})`);
   const found = new RegExp(`^${pattern}$`).exec(rest.join(' '))?.groups;
   if (!found) throw wrong(`${verb} takes ${form}. There are ${people.join(', ')} and h1 to h${hostCount}`);
-  const { who = '', hosts, lasts } = found;
+  const { who = '', hosts, lasts, service } = found;
+  const [name, ...words] = service?.split(':') ?? [];
   return {
     text,
     trigger,
@@ -204,6 +218,7 @@ const parseEvent = (text: string, hostCount: number): Event => {
     who,
     hosts: hosts?.split(',') ?? [],
     lasts: millis(lasts),
+    ...(name && { service: { name, traits: serviceTraits.filter((one) => words.includes(one)) } }),
   };
 };
 

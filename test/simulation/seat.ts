@@ -1,6 +1,12 @@
 import { render } from '../../source/base/text/render.ts';
-import { type AwaitedApplication, type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
+import {
+  type AwaitedApplication,
+  type CheckRecord,
+  partsOfResult,
+  runChecks,
+} from '../../source/change/checks/check.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
+import { outagesOf } from '../../source/change/describe/risks.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
@@ -31,6 +37,10 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
   const accepted = new Set([...change.snapshot().run.acknowledged.values()].map(warningId));
   let [place, since] = ['', 0];
   let { lock } = change.snapshot().run;
+  let confirmedStep: string | null = null;
+  if (!history.openedAt.has(turn.change.id)) history.openedAt.set(turn.change.id, history.now());
+  const noteAnswer = (key: 'a' | 's', texts: readonly string[]) =>
+    history.answers.push({ change: turn.change.id, key, at: history.now(), texts });
   const screen = () => {
     const { run, steps } = change.snapshot();
     return { run, steps, step: steps[run.at], phase: run.phases[run.at] };
@@ -58,6 +68,8 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     if (phase?.phase !== 'running' || !step || !run.context) return;
     const running = steps.filter((_, index) => run.phases[index]?.phase === 'running');
     const { context } = run;
+    if (confirmedStep !== step.id) turn.decidedAt = history.now() - 1_000;
+    turn.outage = outagesOf(run, running).flatMap(({ hosts }) => hosts.map(addressOf));
     turn.objections = running
       .flatMap((one) => runChecks(one.preconditions, context, one.on))
       .filter(
@@ -70,6 +82,11 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
 
   change.subscribe(watch);
   watch();
+
+  const lastScreen = (): readonly string[] => {
+    const { run, steps, now, log } = change.snapshot();
+    return describeChange(run, steps, now, { log }).lines.map(({ text }) => text);
+  };
 
   const mayStayStopped = (confirmed: readonly Step[]): boolean => {
     const { run, steps } = screen();
@@ -89,6 +106,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     const confirmed = [step, ...steps.slice(run.at + 1).filter(isLater)];
     if (confirmed.some(({ id }) => ['reset', 'evidence'].includes(id)))
       for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
+    [confirmedStep, turn.decidedAt] = [step.id, history.now()];
     turn.mayStayStopped = mayStayStopped(confirmed);
     turn.permits = [
       ...(phase.command
@@ -114,6 +132,12 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
       const { check, because } = warning;
       accepted.add(warningId(warning));
       history.accepted.add(check);
+      noteAnswer(
+        'a',
+        partsOfResult(warning).flatMap((part) =>
+          [part.because, ...(part.details ?? [])].map((one) => render(one)),
+        ),
+      );
       log.say(`${turn.who} accepts: ${textOf(because)}`);
       change.send({ kind: 'acknowledged', check });
     },
@@ -128,6 +152,10 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     waive: (applications: readonly AwaitedApplication[]): void => {
       log.count('people', 'went on without an application');
       log.say(`${turn.who} goes on without ${applications.map(({ name }) => name).join(' ')}`);
+      noteAnswer(
+        's',
+        applications.map(({ name, host }) => `${name} on ${host}`),
+      );
       for (const { host } of applications) history.waivedReplicas.add(addressOf(host));
       turn.permits = [];
       change.send({ kind: 'waive', applications });
@@ -140,6 +168,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
       }
       await change.ended;
       const isFinished = place === 'finished';
+      if (isFinished) history.lastScreens.push(lastScreen);
       log.count(isFinished ? 'changes finished' : 'changes left', isFinished ? turn.change.kind : place);
     },
   };

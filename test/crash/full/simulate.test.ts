@@ -38,7 +38,7 @@ const searches: Record<
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
   'units-stay-down': ['units-back', 10],
-  'no-health-wait': ['replica-back', 10],
+  'no-health-wait': ['service-kept', 10],
   'two-commands': ['outage', 1],
   'password-on-record': ['secret', 2],
 };
@@ -80,7 +80,7 @@ it.each([
 it('notices the planted fault failed-unit-ignored', async () => {
   const schedule = 'seed 1 peers 3; 0s replicas all; 1s break-app h1 900s; 70s restart-all anna';
   expect((await simulate('--plant=failed-unit-ignored', '--schedule', schedule)).stdout).toContain(
-    'VIOLATION of replica-back: anna stopped weave on h2',
+    'VIOLATION of service-kept: anna stopped weave on h2',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

@@ -1,3 +1,4 @@
+import { Service } from '../../../source/demo/machine/service.ts';
 import type { Weaver } from '../../../source/demo/world/host.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
 import type { Log } from '../log.ts';
@@ -5,7 +6,7 @@ import type { Host } from '../world/host.ts';
 import type { Turn } from './commands.ts';
 import { type Change, type History, named } from './history.ts';
 
-/** Demands that a restart is never worse than `systemctl restart weave`, and that no turn begins without the last one's replica. */
+/** Demands that a restart is never worse than `systemctl restart weave`, and that no change finishes without the demo's replicas. */
 export const watchApplications = (history: History, log: Log) => {
   /** The hosts whose weave a console has stopped. `isStarted`: one has also told them to start it. */
   const stops = new Map<
@@ -14,23 +15,24 @@ export const watchApplications = (history: History, log: Log) => {
   >();
   /** The hosts whose replica has not served since this change stopped it. */
   const away = new Map<Host, { readonly change: string; readonly since: number }>();
-  const replicaOf = ({ machine }: Host) => machine.services[0];
+  const replicaOf = ({ machine }: Host) => machine.services.find((one) => one.constructor === Service);
 
-  const demandBack = (what: string, { id }: Change, except?: Host): void => {
+  const demandBack = ({ id, kind }: Change): void => {
     const isExcused = ({ address }: Host) =>
       history.skipped.has(address) || history.waivedReplicas.has(address);
     const missing = [...away].flatMap(([host, { change }]) =>
-      change === id && host !== except && !isExcused(host) ? host : [],
+      change === id && !isExcused(host) ? host : [],
     );
     if (missing.length > 0)
-      log.violate('replica-back', `${what} while the replica on ${named(missing)} did not serve yet.`);
+      log.violate(
+        'replica-back',
+        `${kind} finished while the replica on ${named(missing)} did not serve yet.`,
+      );
   };
 
   return {
     /** Returns what to call when a command that is sent now starts on its host. */
-    sent: ({ who, change }: Turn, host: Host, name: string) => {
-      if (name.endsWith('-stop') && change.kind !== 'heal-split')
-        demandBack(`${who} stopped weave on ${host.id}`, change, host);
+    sent: ({ change }: Turn, host: Host, name: string) => {
       return (): void => {
         const [replica, { world, host: state }] = [replicaOf(host), host.machine];
         if (replica && /-(?:stop|restart)$/.test(name) && !stops.has(host)) {
@@ -49,7 +51,7 @@ export const watchApplications = (history: History, log: Log) => {
       };
     },
     judge: (change: Change, entry: JournalEntry): void => {
-      if (entry.kind === 'closed' && entry.how === 'finished') demandBack(`${change.kind} finished`, change);
+      if (entry.kind === 'closed' && entry.how === 'finished') demandBack(change);
     },
     follow: (): void => {
       for (const [host, { since }] of away)

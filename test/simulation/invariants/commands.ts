@@ -21,6 +21,10 @@ export type Turn = {
   readonly waived?: readonly string[];
   /** The last question stopped weave for good, or said that it stays stopped without the console. */
   mayStayStopped?: boolean;
+  /** When the person confirmed the running step. If an earlier answer covers it, a second before it began. */
+  decidedAt?: number;
+  /** The hosts that the running step is announced to cut off together. */
+  outage?: readonly string[];
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
   /** The person has gone on without a host, which may end the change. */

@@ -9,6 +9,8 @@
 // - `one-owner`: a finding is due 60 s after the problem began and the last fault that blinded the console, and may then be
 //   missing for 2.5 s. None is due for the target of a running change.
 // - `true-advice`: a host that was reset by hand is a member again if it reboots while half of the peers or more list it.
+// - `service-kept`: no question is due for a replica of which Docker showed no trouble when the stop was confirmed, or that had
+//   neither a container nor a unit when the change began. Going on without a host names its replicas.
 // - `result`: it doesn't apply to a host on which a step was skipped. A chosen password that reached no host may be replaced
 //   by a generated one, after a warning.
 // - `resumable`: a resumed change may stop at a check for the reasons in `needsRepair`, and a console whose config has the
@@ -21,6 +23,13 @@ import type { Wish } from '../changes.ts';
 import type { Host, Settings } from '../world/host.ts';
 
 export type Change = { readonly id: string; readonly kind: string; readonly wish: Wish };
+
+type Answer = {
+  readonly change: string;
+  readonly key: 'a' | 's';
+  readonly at: number;
+  readonly texts: readonly string[];
+};
 
 /** What people asked for and were told, and what has run. Nothing in it comes from the console's view. */
 export class History {
@@ -36,6 +45,14 @@ export class History {
   readonly skipped = new Set<string | null>();
   /** The hosts without whose application a person has gone on. */
   readonly waivedReplicas = new Set<string>();
+  /** The warnings that people have accepted by `a`, and the applications that they went on without by `s`. */
+  readonly answers: Answer[] = [];
+  /** When each change was begun, by its id. */
+  readonly openedAt = new Map<string, number>();
+  /** Each returns the last screen of a finished change that is yet to be judged. */
+  readonly lastScreens: (() => readonly string[])[] = [];
+  /** Returns the world's time, which no console's clock shows. */
+  readonly now: () => number;
   /** Changes of which a command has run, and that nobody has finished or given up. */
   readonly inFlight = new Map<string, Change>();
   readonly #ended = new Set<string>();
@@ -58,7 +75,8 @@ export class History {
 
   readonly #found = new Map<Wish, ReadonlyMap<Host, Settings>>();
 
-  constructor(peers: readonly Host[]) {
+  constructor(peers: readonly Host[], now: () => number) {
+    this.now = now;
     this.members = new Set(peers.map(({ address }) => address));
   }
 

@@ -4,6 +4,7 @@ import { listContainers } from '../../../source/demo/programs/docker-containers.
 import { containerStateLine, findService } from '../../../source/demo/programs/services.ts';
 import { APPLICATION_QUERIES } from '../../../source/remote/applications.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
+import { exitLines, findDockerContainer } from './docker.ts';
 import { call, linesOf, type Script } from './programs.ts';
 
 /** Returns the lines that `probe/applications.sh` prints, without their `= `. */
@@ -35,12 +36,14 @@ export async function applicationFields(machine: Machine, stateDir = ''): Promis
       state === 'failed' && startError ? `unit-error ${unit} ${startError}` : [],
     ),
     ...(dockerRuns ? listContainers(machine) : []).flatMap((one) => {
-      const [state, traits = ''] = containerStateLine(one, machine).split(' | ');
+      const line = findDockerContainer(machine, one.id)?.stateLine ?? containerStateLine(one, machine);
+      const [state, traits = ''] = line.split(' | ');
       return [
         `container-state ${ownerOf(one.name)} ${state}`,
         `container-traits ${one.id.slice(0, 12)} ${traits.split(' ', 4).join(' ')}`,
       ];
     }),
+    ...exitLines(machine).map((line) => `container-exit ${line}`),
     'applications-read yes',
   ];
 }

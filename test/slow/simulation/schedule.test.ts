@@ -6,6 +6,7 @@ import { generate } from '../../simulation/generate.ts';
 import { planting, plants } from '../../simulation/plants.ts';
 import { playSchedule } from '../../simulation/play.ts';
 import { parseSchedule, scheduleLines, verbs } from '../../simulation/schedule.ts';
+import { generateServices } from '../../simulation/services/generate.ts';
 import { startCluster } from '../../simulation/world/cluster.ts';
 import type { Host } from '../../simulation/world/host.ts';
 import { linkLog } from '../../simulation/world/link-log.ts';
@@ -19,7 +20,7 @@ it('plays the same run from the same seed or its printed schedule, whatever was 
 });
 
 it('generates every kind of event', () => {
-  const events = [generate, generateBadDay, generateLife].flatMap((draw) =>
+  const events = [generate, generateBadDay, generateLife, generateServices].flatMap((draw) =>
     Array.from({ length: 500 }, (_, seed) => draw(seed).events).flat(),
   );
   expect(new Set(events.map(({ verb }) => verb))).toEqual(new Set(verbs));
