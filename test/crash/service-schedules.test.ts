@@ -10,11 +10,16 @@ const schedules = {
   "crashes on the host's network": [3, 'check:host:crashes', ALL],
   'relapses after its first checks': [3, 'majority:check:unit:slow:relapses', ALL],
   'is still starting at the stop': [2, 'majority:rare-check:slow', `19s redeploy kv h1; ${ALL}`],
-  'is unhealthy, and stays down after a reboot': [3, 
+  'is unhealthy, and stays down after a reboot': [
+    3,
     'check',
     '1s hang-replica kv h2 900s; 20s maintain anna h2',
   ],
-  'fails while the question is open': [3, 'majority:check', `${ALL}; seen:stop#3+0.5s hang-replica kv h1 900s`],
+  'fails while the question is open': [
+    3,
+    'majority:check',
+    `${ALL}; seen:stop#3+0.5s hang-replica kv h1 900s`,
+  ],
   'is out already': [3, 'majority:check', '1s hang-replica kv h1 900s; 20s remove anna h2'],
 };
 

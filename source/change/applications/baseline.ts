@@ -33,6 +33,8 @@ export type ListedContainer = Listed &
     readonly hasCheck: boolean;
     readonly attachment: Attachment | null;
     readonly aliases: readonly string[];
+    /** Set by the comparison, which sees all hosts. It is not saved. */
+    readonly isReplica?: true;
   };
 
 export type Application = (Listed & { readonly kind: 'unit' }) | ListedContainer;

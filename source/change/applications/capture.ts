@@ -57,6 +57,9 @@ export function keepingOnHosts(
     ...alsoReading(stop, readsOn(ids, 'names', 'applications')),
     preconditions: [...stop.preconditions, ...(unsaved.length > 0 ? [namesAreKnown(unsaved)] : [])],
     action: { ...action, saveBefore, saveOnHost, unchanged: [...(action.unchanged ?? []), EXIT_NOT_KEPT] },
+    // A unit may have started since the pre-check, and the question must show its start, too.
+    observe: (context: CheckContext) =>
+      saveEach(ids, (id) => (hasUnits(context, id) ? unitState.write({ isPlanned: true }, id) : {})),
   };
   return alsoSaving(keeping, (context) => saveEach(foundStopped(context, ids, change), takeFile));
 }

@@ -4,7 +4,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { type Application, isContainer, isOwed, type ListedContainer, savedBaseline } from './baseline.ts';
 import { isRestarting, judgeHealth, judgeUptime, STEADY_TIME, type Verdict } from './health.ts';
-import { hasPassedCheck, listApplications } from './list.ts';
+import { hasPassedCheck, isReplica, listApplications } from './list.ts';
 import { type HostPair, matchContainers, type Successor } from './successors.ts';
 import {
   hasHealthCheck,
@@ -68,6 +68,10 @@ function judgeUnit(before: Application, host: HostPair): Verdict {
 /** Whether nothing but a person would bring a container back, and no check could tell when it serves again. */
 const isPlain = ({ hasCheck, unit }: ListedContainer): boolean => !hasCheck && unit === null;
 
+/** Whether nothing suggests that a stop of weave matters to its service. */
+const isBystander = (one: ListedContainer): boolean =>
+  isPlain(one) && !one.attachment && !one.isReplica && !isOwed(one);
+
 /** Says why a running container is off the weave network; null if it is on it. */
 function linkFault({ link }: SeenContainer): string | null {
   if (link?.brokenLink) return 'is cut off from the bridge';
@@ -81,16 +85,15 @@ function judgeRunning(before: ListedContainer, { container, baseline, workload }
   if (fault && steadiness.state !== 'back')
     return { state: 'recovering', says: 'has started, and is not on the weave network yet' };
   if (fault) return { state: isPlain(before) ? 'lost' : 'failed', says: fault };
-  if (before.role === 'job' || (isPlain(before) && !before.attachment))
-    return { state: 'back', uptime: { since: 0 } };
+  if (before.role === 'job' || isBystander(before)) return { state: 'back', uptime: { since: 0 } };
   const isChecked = hasHealthCheck(container) && (before.hasCheck || container.id !== before.id);
   return isChecked ? judgeHealth(container, baseline, workload.now) : steadiness;
 }
 
 /** Whether a container that no longer runs has done its work, or never depended on weave. */
 function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
-  const { role, hasCheck, attachment } = before;
-  if (role === 'job' || (isPlain(before) && !attachment)) return true;
+  const { role, hasCheck } = before;
+  if (role === 'job' || isBystander(before)) return true;
   if (role === 'service' || isOwed(before) || (left && hasPassedCheck(left))) return false;
   const { stop, backAt } = host.baseline;
   const { code = 0, at = 0 } = left?.exit ?? host.workload.exits.get(before.id) ?? {};
@@ -173,14 +176,18 @@ function compareNewcomers(
 function compare(hosts: ReadonlyMap<HostAddress, HostPair>): ReadonlyMap<HostAddress, readonly Comparison[]> {
   const successors = matchContainers([...hosts.values()]);
   const known = new Set([...successors.values()].map(({ container }) => container));
+  const workloads = [...hosts.values()].map(({ workload }) => workload);
+  const amongPeers = (one: ListedContainer, { workload }: HostPair): ListedContainer =>
+    isReplica(one, workload, workloads) ? { ...one, role: 'service', isReplica: true } : one;
   const compareHost = (id: HostAddress, host: HostPair) =>
     host.baseline.applications.flatMap((application): Comparison | readonly [] => {
       const isBroken = application.mark === 'broken';
       if (application.kind === 'unit')
         return isBroken ? [] : { host: id, application, verdict: judgeUnit(application, host) };
       const successor = successors.get(application);
-      const verdict = (isBroken ? judgeBroken : judgeContainer)(application, successor, host);
-      return verdict ? { host: id, application, current: successor?.container, verdict } : [];
+      const before = amongPeers(application, host);
+      const verdict = (isBroken ? judgeBroken : judgeContainer)(before, successor, host);
+      return verdict ? { host: id, application: before, current: successor?.container, verdict } : [];
     });
   return new Map(
     [...hosts].map(([id, host]) => [id, [...compareHost(id, host), ...compareNewcomers(id, host, known)]]),

@@ -4,12 +4,19 @@ import { isBatchJob, isFinishedWork } from '../../host/applications/dependents.t
 import type { RelatedUnit } from '../../host/applications/units.ts';
 import type { Application, ListedContainer, Role } from './baseline.ts';
 import { containerFault, unitFault } from './health.ts';
-import { hasHealthCheck, nameStem, ownerOf, type SeenContainer, type Workload } from './workload.ts';
+import {
+  hasHealthCheck,
+  nameStem,
+  ownerOf,
+  runningContainers,
+  type SeenContainer,
+  type Workload,
+} from './workload.ts';
 
 // Lists what runs on a host. Everything is a service unless it is young and nothing keeps it running.
 
 /** What has run for longer is no short job. */
-const LONG_RUN = 300_000;
+export const LONG_RUN = 300_000;
 
 /** Names that Docker has made up say nothing, and so are all alike. */
 const familyOf = (name: string): string => (/^[a-z]+_[a-z]+\d?$/.test(name) ? '' : nameStem(name));
@@ -52,6 +59,27 @@ function roleOfUnkeptContainer(workload: Workload, container: SeenContainer): Ro
   // A single predecessor may be the version that a deployment has replaced.
   if (countFinishedRuns(workload, container, workload.now - LONG_RUN) > 1) return 'job';
   return hasPassedCheck(container) ? 'service' : 'new';
+}
+
+/** Returns the families of the containers on a host that are services beyond doubt. */
+const establishedFamilies = memoize(
+  (workload: Workload): ReadonlySet<string> =>
+    new Set(
+      runningContainers(workload)
+        .filter(({ hasRestartPolicy, startedAt }) => hasRestartPolicy || workload.now - startedAt >= LONG_RUN)
+        .flatMap(({ name }) => familyOf(name) || []),
+    ),
+);
+
+/** Whether a container is named like a service on another host. Jobs may be so, too, but their likes keep ending. */
+export function isReplica({ name, role }: ListedContainer, own: Workload, all: readonly Workload[]): boolean {
+  const family = familyOf(name);
+  if (!all.some((other) => other !== own && establishedFamilies(other).has(family))) return false;
+  const ended = [
+    ...own.exits.values(),
+    ...(own.containers ?? []).filter(({ status }) => status === 'exited'),
+  ];
+  return role === 'service' || !ended.some((one) => one.name !== name && familyOf(one.name) === family);
 }
 
 export function roleOfUnit(unit: RelatedUnit, now: number): Role {

@@ -3,20 +3,13 @@ import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { isContainer, savedBaseline } from './baseline.ts';
+import { isContainer, type Role, savedBaseline } from './baseline.ts';
 import { compareOn } from './compare.ts';
 import type { NamedOnHost } from './decisions.ts';
 import { containerFault, unitFault } from './health.ts';
-import { listApplications, roleOfUnit } from './list.ts';
+import { LONG_RUN, listApplications, roleOfUnit } from './list.ts';
 import { findMissing } from './missing.ts';
-import {
-  hasHealthCheck,
-  nameStem,
-  runningContainers,
-  type SeenContainer,
-  type Workload,
-  workloadOn,
-} from './workload.ts';
+import { nameStem, runningContainers, type SeenContainer, type Workload, workloadOn } from './workload.ts';
 
 // Finds what is out already on the hosts that keep running, since a stop may take the last replica of its service.
 
@@ -33,7 +26,7 @@ const sharesName = (a: Suspect, b: Suspect): boolean =>
   nameStem(a.name) === nameStem(b.name) || Boolean(a.aliases?.some((alias) => b.aliases?.includes(alias)));
 
 /** What runs on a host that is to stop, with the addresses that it is connected to. */
-export type AtStake = Suspect & NamedOnHost & { readonly remotes: readonly string[] };
+export type AtStake = Suspect & NamedOnHost & { readonly role: Role; readonly remotes: readonly string[] };
 
 export function findAtStake(context: CheckContext, host: HostAddress): readonly AtStake[] {
   const workload = workloadOn(context, host);
@@ -43,7 +36,7 @@ export function findAtStake(context: CheckContext, host: HostAddress): readonly 
   return listApplications(workload).map((one) => {
     const id = isContainer(one) ? one.id : '';
     const remotes = (socketsOf.get(id) ?? []).map(({ address }) => address);
-    return { ...containers.get(id), host, name: one.name, remotes };
+    return { ...containers.get(id), host, name: one.name, role: one.role, remotes };
   });
 }
 
@@ -63,7 +56,6 @@ function findTie(suspect: Suspect, atStake: readonly AtStake[]): Tie | undefined
 /** Most stopped containers are litter. One counts if it was meant to run, and has a likely replica at stake. */
 function isMissedReplica(stopped: SeenContainer, workload: Workload, atStake: readonly AtStake[]): boolean {
   const { hasRestartPolicy, image, aliases, exit } = stopped;
-  if (!hasRestartPolicy && !hasHealthCheck(stopped)) return false;
   const neighbours = runningContainers(workload).filter((one) => sharesName(stopped, one));
   const isReplaced = neighbours.some(
     (one) =>
@@ -72,15 +64,16 @@ function isMissedReplica(stopped: SeenContainer, workload: Workload, atStake: re
   );
   if (isReplaced) return false;
   if (hasRestartPolicy) return atStake.some((other) => other.image === image || sharesName(stopped, other));
+  const ranLong = exit.at - stopped.startedAt >= LONG_RUN;
+  const hasTwin = atStake.some(
+    (other) => (ranLong || other.role === 'service') && other.image === image && sharesName(stopped, other),
+  );
+  if (!hasTwin || neighbours.length > 0) return false;
   // A job leaves many of its kind.
   const isOneOfMany = workload.containers?.some(
     (one) => one !== stopped && one.image === image && sharesName(stopped, one),
   );
-  return (
-    (exit.code !== 0 || !isOneOfMany) &&
-    neighbours.length === 0 &&
-    atStake.some((other) => other.health === 'healthy' && other.image === image && sharesName(stopped, other))
-  );
+  return exit.code !== 0 || !isOneOfMany;
 }
 
 type Fault = Suspect & { readonly says: string };

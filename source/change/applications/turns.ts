@@ -72,7 +72,9 @@ function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline)
   );
   // A restart makes a service young again, and leaves finished containers like those of a job.
   const services = new Set(
-    compared.flatMap(({ application: { role, name } }) => (role === 'service' ? name : [])),
+    compared.flatMap(({ application, current }) =>
+      application.role === 'service' ? (current ?? application).name : [],
+    ),
   );
   return mergeApplications(
     carried,
@@ -91,7 +93,13 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
     hostTime(context, id) === null
   )
     return {};
-  const ended = compareOn(context, id).flatMap((one) => (isOver(one) ? one.application.name : []));
+  const hasMoved = ({ verdict, current }: Comparison) =>
+    verdict.state === 'back' &&
+    current &&
+    !workloadOn(context, id).containers?.some((one) => one.id === current.id);
+  const ended = compareOn(context, id).flatMap((one) =>
+    isOver(one) || hasMoved(one) ? one.application.name : [],
+  );
   const { names = [] } = endedState.read(saved, id);
   return {
     ...saveBaseline({ ...baseline, stop: 'elsewhere', applications: renewList(context, id, baseline) }, id),

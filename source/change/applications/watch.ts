@@ -105,7 +105,10 @@ function guarding(stop: Step, site: Site): Step {
     ...savingBefore(stop, guard.accept),
     preconditions: [...stop.preconditions, ...waits, guard.check],
     rechecksAfterAnswer: true,
-    observe: (context, since) => saveEach(hosts, (id) => observeHost(context, id, since)),
+    observe: (context, since) => ({
+      ...stop.observe?.(context, since),
+      ...saveEach(hosts, (id) => observeHost(context, id, since)),
+    }),
   };
 }
 

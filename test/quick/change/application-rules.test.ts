@@ -203,6 +203,7 @@ describe('after the start', () => {
     state(name, { health: 'healthy', service: 'shop/api', checks: [20, 50], ...given });
   const named = (name: string) => container(name, { dnsNames: ['api.weave.local'] });
   const elsewhere = { on: 'h4' };
+  const twin = [weave(), state('db1')];
   const offWeave: Turn = { links: [[], []] };
 
   it.each<[string, Lines, Lines, Turn, string]>([
@@ -225,6 +226,27 @@ describe('after the start', () => {
       db({ policy: 'always' }),
       db({ status: 'exited 1' }),
       offWeave,
+      '',
+    ],
+    [
+      'but not if it is named like a service on another peer',
+      db(),
+      db({ status: 'exited 1' }),
+      { ...offWeave, onH1: [twin, twin] },
+      'block: The container db on h2 is not running (exit code 1). Run on h2: docker start db',
+    ],
+    [
+      'such a replica is no job, even if it is young and has --rm',
+      db({ ...young, policy: 'rm' }),
+      [weave()],
+      { onH1: [twin, twin] },
+      'block: The container db on h2 no longer exists.',
+    ],
+    [
+      'unless its likes keep ending',
+      [...db({ ...young, policy: 'rm' }), ...finished('db')],
+      [weave(), ...finished('db')],
+      { onH1: [twin, twin] },
       '',
     ],
     [
@@ -284,6 +306,24 @@ describe('after the start', () => {
     expect(describeMissingApplications({ ...context, saved: settled }, host('h4'), [])).toEqual([]);
     expect(textOf(describeEnded(settled, [host('h4')]) ?? '')).toBe(
       `db on ${host('h4')}, job on ${host('h4')}`,
+    );
+  });
+
+  it('the end names a container that was replaced on another host', () => {
+    const { settled, text } = afterStart([weave(), api('v1')], [weave()], {
+      onH1: [twin, [...twin, api('v2', { started: 8 })]],
+    });
+    expect([text, textOf(describeEnded(settled, [h2]) ?? '')]).toEqual(['', `v1 on ${h2}`]);
+  });
+
+  it('the replacement of a service is no job under its new name', () => {
+    const version = (name: string, started: number) => [
+      weave(),
+      state(name, { service: 'shop/api', policy: 'rm', started }),
+    ];
+    const { settled } = afterStart(version('blue', -3600), version('green', 8));
+    expect(objections(restart, `traffic:${h2}`, contextAt(90, [weave()]), settled)).toContain(
+      'green on h2 was deleted',
     );
   });
 

@@ -26,6 +26,15 @@ import { changeOf, five, maintenanceOf } from '../../support/plans/steps.ts';
 const FINISHED = 'Type=oneshot;RemainAfterExit=yes;SubState=exited;TriggeredBy=shop.timer';
 
 describe('before the stop', () => {
+  it('the question gets the start of a unit that was stopped at the pre-check', () => {
+    const saved = plannedState(restart, contextAt(0, [...shop(STOPPED), state('db')]));
+    const observed = stepOf(restart, 'stop', saved).observe?.({ ...contextAt(0, shop()), saved }, 0);
+    const restores = [saved, { ...saved, ...observed }].map((one) =>
+      restart.steps(one).some(({ isRestore }) => isRestore),
+    );
+    expect(restores).toEqual([false, true]);
+  });
+
   it.each<[string, Lines, Lines]>([
     ['a unit that requires weave', shop(), ['if-active shop.service']],
     [

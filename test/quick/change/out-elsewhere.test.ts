@@ -47,6 +47,11 @@ describe('the plan of a stop on h2', () => {
       'store1 on h1 is not running.',
     ],
     [
+      'one with neither',
+      [member('store1', { ...STOP, policy: 'no', health: 'none' })],
+      'store1 on h1 is not running.',
+    ],
+    [
       'a failed unit that runs containers',
       [unit('kv.service', FAILED, 'RunsContainers=yes')],
       'kv.service on h1 has failed.',

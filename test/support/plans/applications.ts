@@ -80,18 +80,25 @@ export function objections(change: typeof restart, step: string, context: CheckC
 export type Turn = {
   readonly on?: string;
   readonly change?: typeof restart;
+  /** The lines of h1 before and after. */
+  readonly onH1?: readonly [Lines, Lines];
   /** The attached containers before and after, if they are not those that run. */
   readonly links?: readonly [readonly Container[], readonly Container[]];
 };
 
 /** Weave is proved back at second 10, and the host is judged at second 60. `settled` is the state after that step. */
-export function afterStart(before: Lines, after: Lines, { on = 'h2', change = restart, links }: Turn = {}) {
-  let saved = savedAtStop(contextAt(0, before, on, links && { attached: links[0] }), change);
-  const context = contextAt(60, after, on, links && { attached: links[1] });
+export function afterStart(
+  before: Lines,
+  after: Lines,
+  { on = 'h2', change = restart, links, onH1 }: Turn = {},
+) {
+  const [first, later] = (onH1 ?? []).map((lines, at) => contextAt(60 * at, lines, 'h1'));
+  let saved = savedAtStop(contextAt(0, before, on, links && { attached: links[0] }, first), change);
+  const context = contextAt(60, after, on, links && { attached: links[1] }, later);
   const step = () => stepOf(change, `traffic:${h2}`, saved);
   saved = {
     ...saved,
-    ...step().observe?.({ ...contextAt(10, before, on), saved }, Number.POSITIVE_INFINITY),
+    ...step().observe?.({ ...contextAt(10, before, on, {}, first), saved }, Number.POSITIVE_INFINITY),
   };
   saved = { ...saved, ...step().observe?.({ ...context, saved }, 0) };
   const settled = { ...saved, ...step().saveState?.({ ...context, saved }) };
