@@ -121,11 +121,11 @@ export const plants = {
     right: 'hasHealthCheck(container) && (before.hasCheck || container.id !== before.id)',
     wrong: 'false',
   },
-  // A unit that has failed passes for a job that has ended.
+  // What has failed passes for something that a person has left out.
   'failed-unit-ignored': {
-    file: 'source/change/applications/compare.ts',
-    right: 'const { active, sub, activeAt, isQueued, load } = unit;',
-    wrong: "const { active, sub, activeAt, isQueued, load } = unit; if (active === 'failed') return ENDED;",
+    file: 'source/change/applications/missing.ts',
+    right: "mark === 'waived' ||",
+    wrong: "state === 'failed' ||",
   },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {

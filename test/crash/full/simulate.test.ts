@@ -38,7 +38,7 @@ const searches: Record<
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
   'units-stay-down': ['units-back', 10],
-  'no-health-wait': ['service-kept', 10],
+  'no-health-wait': ['replica-back', 10],
   'two-commands': ['outage', 1],
   'password-on-record': ['secret', 2],
 };
