@@ -10,6 +10,8 @@ import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { savingAbsentPeers } from './engine/absence.ts';
 import { isRollingBack } from './engine/rollback.ts';
+import { withReadyChecks } from './hooks/ready.ts';
+import { withHookSteps } from './hooks/steps.ts';
 import type { StoredParams } from './params.ts';
 import {
   type Checklist,
@@ -40,7 +42,7 @@ import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.t
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
 // its own steps (`Checklist`). This file adds what changes share: traffic tests, the care of the
-// applications, jobs, the check of SSH's way in, and more work for the first step, the "pre-check".
+// applications, the site's hooks, jobs, the check of SSH's way in, and more work for the first step, the "pre-check".
 
 /**
  * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
@@ -167,9 +169,14 @@ function withSharedSteps(
       .flatMap(withReliance);
     if (spec.testsNoTraffic) return ownSteps;
     const change = { id: runId, isWayBack: spec.isWayBack === true };
-    const inJobs = withJobs(withRestoreSteps(ownSteps, saved, hosts, change), runId);
+    const hooked = { kind: spec.kind, id: runId, hosts };
+    const restored = withRestoreSteps(ownSteps, saved, hosts, change);
+    // A new cluster gives out no address until it is primed, so no host can go into service at its start.
+    const withHooks =
+      spec.members === 'new' ? restored : withHookSteps(restored, saved, hooked, testedHosts.joining);
+    const inJobs = withJobs(withHooks, runId);
     const tested = withTrafficTests(withWayInChecks(inJobs, hosts), testedHosts);
-    return withApplicationChecks(tested, saved, hosts, change);
+    return withReadyChecks(withApplicationChecks(tested, saved, hosts, change), saved, hooked);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));

@@ -16,6 +16,8 @@ const RECORD_SCHEMA = 2;
  * don't know. A new format number would do that too, but the lock's scripts know a session's record by its format.
  */
 const NEWER_READER_SUFFIX = '.2';
+/** The same for a record that `runsHooks`. Releases up to 0.7.0 know only the first suffix. */
+const HOOKS_SUFFIX = '.3';
 
 /** The schema of lock ids and session names. */
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{5,63}$/);
@@ -44,6 +46,8 @@ const step = z
     notes: notes.optional(),
     /** Set if releases up to 0.4.0 would misread the `notes`. */
     needsNewerReader: z.literal(true).optional(),
+    /** Set if the change runs hooks, which releases up to 0.7.0 would leave out. */
+    runsHooks: z.literal(true).optional(),
     /** The progress in words. It is only for people, so a record is readable without it. */
     handover: handover.optional().catch(undefined),
   })
@@ -63,7 +67,7 @@ const record = z
     /** SSH user on the peers. */
     user: text(100),
     version: text(60),
-    procedure: text(100).transform((kind) => kind.replace(NEWER_READER_SUFFIX, '')),
+    procedure: text(100).transform((kind) => kind.replace(NEWER_READER_SUFFIX, '').replace(HOOKS_SUFFIX, '')),
     /** Null for a change of the whole cluster. */
     target: text(255).nullable(),
     /** The hosts that the change adds, if its command names any after the target. */
@@ -225,7 +229,10 @@ const identityFields = ({ id, epoch, session }: Identity) => ({ schema: RECORD_S
 
 /** Serialises a record as one line of JSON without a newline. The text starts with `recordPrefix`. */
 export const serializeRecord = (lock: LockRecord): string => {
-  const procedure = lock.procedure + (lock.step?.needsNewerReader ? NEWER_READER_SUFFIX : '');
+  const procedure =
+    lock.procedure +
+    (lock.step?.needsNewerReader ? NEWER_READER_SUFFIX : '') +
+    (lock.step?.runsHooks ? HOOKS_SUFFIX : '');
   return JSON.stringify({ ...identityFields(lock), ...lock, procedure });
 };
 

@@ -22,6 +22,7 @@ import {
 import { APPLICATION_QUERIES } from './applications.ts';
 import { type Command, reads } from './command.ts';
 import { CONTAINER_QUERIES } from './containers.ts';
+import { formatOccasion, type Occasion, READY_TIME } from './hooks.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { needsOfNewUnit } from './unit.ts';
@@ -42,6 +43,8 @@ export type ProbeOptions = Readonly<Partial<Record<Extra, boolean>>> & {
   readonly writes?: readonly string[];
   /** Further units to read with the `applications`. */
   readonly units?: readonly string[];
+  /** What the hook `ready` is told. */
+  readonly occasion?: Occasion;
   /** Reads less: of Docker only the state of weave's container, and no firewall. */
   readonly files?: boolean;
   /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
@@ -101,10 +104,14 @@ const probeInput = (script: string, variables: Readonly<Record<string, string>>)
 };
 
 /** The extras whose code only `scripts/probe-extended.sh` has. */
-const EXTENDED: readonly Extra[] = ['upgrade', 'packages', 'applications', 'sockets'];
+const EXTENDED: readonly Extra[] = ['upgrade', 'packages', 'applications', 'sockets', 'ready'];
 
 const PROBE = probeInput(scripts.probe, PROBE_VARIABLES);
-const EXTENDED_PROBE = probeInput(scripts.probeExtended, { ...PROBE_VARIABLES, ...APPLICATION_QUERIES });
+const EXTENDED_PROBE = probeInput(scripts.probeExtended, {
+  ...PROBE_VARIABLES,
+  ...APPLICATION_QUERIES,
+  READY_SECONDS: String(READY_TIME / 1000),
+});
 
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
 
@@ -137,6 +144,7 @@ const optionArguments = (
       if (!peer.layout.needs.includes(name)) args.push('--needs', name);
   for (const path of options.writes ?? []) args.push('--write', path);
   args.push(...(options.units ?? []).flatMap((name) => ['--unit', name]));
+  if (options.occasion) args.push('--ready', formatOccasion(peer, options.occasion));
   // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {
@@ -183,7 +191,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     ],
     effect: 'reads',
     measuresHost: true,
-    timeout: options ? 60_000 + addressBatches * 10_000 : 30_000,
+    timeout: options ? 60_000 + addressBatches * 10_000 + (options.ready ? READY_TIME : 0) : 30_000,
     privileged: probePrivilege(peer, options),
     usesSudo: options ? 'explains' : 'tries',
   };

@@ -7,11 +7,21 @@ import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
 import fileWrite from './scripts/files/write.sh' with { type: 'text' };
 import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
+import hooksAfterStart from './scripts/hooks/after-start.sh' with { type: 'text' };
+import hooksAround from './scripts/hooks/around.sh' with { type: 'text' };
+import hooksDrain from './scripts/hooks/drain.sh' with { type: 'text' };
+import hooksLaunchDrain from './scripts/hooks/launch-drain.sh' with { type: 'text' };
+import hooksPutBack from './scripts/hooks/put-back.sh' with { type: 'text' };
 import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
 import jobRun from './scripts/job/run.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
+import libHookDrain from './scripts/lib/hook-drain.sh' with { type: 'text' };
+import libHookFiles from './scripts/lib/hook-files.sh' with { type: 'text' };
+import libHookRun from './scripts/lib/hook-run.sh' with { type: 'text' };
+import libHookSetup from './scripts/lib/hook-setup.sh' with { type: 'text' };
+import libInScope from './scripts/lib/in-scope.sh' with { type: 'text' };
 import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
 import libKeep from './scripts/lib/keep.sh' with { type: 'text' };
 import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
@@ -58,8 +68,10 @@ import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text
 import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' };
 import probeFirewallSimulateAwk from './scripts/probe/firewall-simulate.awk' with { type: 'text' };
 import probeHexAwk from './scripts/probe/hex.awk' with { type: 'text' };
+import probeHooks from './scripts/probe/hooks.sh' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
+import probeReady from './scripts/probe/ready.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
 import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
 import probeScrubAwk from './scripts/probe/scrub.awk' with { type: 'text' };
@@ -104,12 +116,18 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 /** The files that scripts include, by their path in `scripts/`. */
 const includes = {
   'connection/inside.sh': connectionInside,
+  'hooks/drain.sh': hooksDrain,
   'job/run.sh': jobRun,
   'lib/keep.sh': libKeep,
   'lib/start-units.sh': libStartUnits,
   'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
   'lib/export-settings.sh': libExportSettings,
+  'lib/hook-drain.sh': libHookDrain,
+  'lib/hook-files.sh': libHookFiles,
+  'lib/hook-run.sh': libHookRun,
+  'lib/hook-setup.sh': libHookSetup,
+  'lib/in-scope.sh': libInScope,
   'lib/in-weave.sh': libInWeave,
   'lib/lock-checksum.sh': libLockChecksum,
   'lib/lock-folder.sh': libLockFolder,
@@ -149,6 +167,8 @@ const includes = {
   'probe/hex.awk': probeHexAwk,
   'probe/sockets.awk': probeSocketsAwk,
   'probe/sockets.sh': probeSockets,
+  'probe/hooks.sh': probeHooks,
+  'probe/ready.sh': probeReady,
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
@@ -180,6 +200,10 @@ export const scripts = {
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
   history: assemble(history),
+  hooksAfterStart: assemble(hooksAfterStart),
+  hooksAround: assemble(hooksAround),
+  hooksDrain: assemble(hooksLaunchDrain),
+  hooksPutBack: assemble(hooksPutBack),
   jobLaunch: assemble(jobLaunch),
   linkLog: assemble(linkLog),
   imagesLoad: assemble(imagesLoad),

@@ -5,7 +5,7 @@
  * The vocabulary of weave, Docker, systemd, the C library and our own scripts. A general dictionary would be unsafe,
  * because passphrases consist of dictionary words.
  */
-const WORDS = new Set(
+const PROGRAM_WORDS = new Set(
   `abnormal abort aborting about above accept accepted access accessing account accounting action active
   added addr address addresses adjust administrator advertise afraid after again agent ago alias all
   allocate allocation allocator allow allowed already also always am ambient an and anode another answer
@@ -72,6 +72,15 @@ const WORDS = new Set(
   while who whole whom why wide will wiped with within without word words work working works would
   writable write written wrong xenix yes yet you your`.split(/\s+/),
 );
+
+/** What a site's hooks commonly say of a drain or a replica. */
+const HOOK_WORDS =
+  `alert alerts backup balancer behind catch catching caught commit database drain drained draining
+  election etcd firing follower haproxy health healthy hook lag lagging leader leadership leads member members primary
+  proposal queue recovering recovery replica replicas replication requests sessions standby syncing took traffic
+  transferred unhealthy warming`.split(/\s+/);
+
+const WORDS = new Set([...PROGRAM_WORDS, ...HOOK_WORDS]);
 
 /** Matches text that is harmless because of its format, whatever its letters are. */
 const HARMLESS_FORM = new RegExp(

@@ -19,6 +19,7 @@ import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { Extra } from '../../host/facts/extras.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { Occasion } from '../../remote/hooks.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 
 // Defines checks, and the helpers that build and combine them. A change to the cluster is a list of steps, each guarded
@@ -70,6 +71,7 @@ export type AwaitedApplication = {
   readonly seemsWell?: boolean;
   /** When its next health check is due. */
   readonly dueAt?: Millis;
+  readonly isHook?: true;
 };
 
 /** Gaps in the facts of hosts, and sentences about anything else that was not checked. */
@@ -122,6 +124,8 @@ export type HostRead = {
   readonly writes?: string;
   /** Units that are read with the applications even if nothing refers to them. */
   readonly units?: readonly string[];
+  /** Set if the reading runs the hook `ready`: what that is told. */
+  readonly occasion?: Occasion;
   /** Set if the last reading is good enough, so that the host is not read again for this check. */
   readonly mayBeOld?: true;
 };
@@ -142,6 +146,8 @@ export type Check = {
   readonly predictable?: true;
   /** Set if a failure makes it pointless to check later steps in advance: they would fail for the same cause. */
   readonly precedesLookAhead?: true;
+  /** Set if it is about something that most sites lack. A pass is then neither shown nor counted. */
+  readonly isQuiet?: true;
   /** The hosts that are read before it runs. Weave's reports need no entry, because they are polled all the time. */
   readonly reads?: readonly HostRead[];
   readonly run: (context: CheckContext) => CheckResult;
@@ -436,12 +442,10 @@ export const runChecks = (
   needed: HostAddress | null = null,
 ): readonly CheckRecord[] => {
   const absent = changeState.read(context.saved).absentPeers?.filter((id) => id !== needed) ?? [];
-  return checks.map(({ id, title, mandatory = false, run }) => ({
-    check: id,
-    title,
-    mandatory,
-    ...(mandatory ? run(context) : withoutAbsentHosts(run(hidingLeftOutHosts(context)), absent)),
-  }));
+  return checks.flatMap(({ id, title, mandatory = false, isQuiet, run }) => {
+    const result = mandatory ? run(context) : withoutAbsentHosts(run(hidingLeftOutHosts(context)), absent);
+    return isQuiet && result.level === 'pass' ? [] : { check: id, title, mandatory, ...result };
+  });
 };
 
 /** Returns the id of a result's check without the `:HOST` that `checkOfHost` appends. */

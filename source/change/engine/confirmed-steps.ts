@@ -1,7 +1,15 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { restOfJob } from '../steps/job.ts';
-import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
+import {
+  commandOf,
+  completesStart,
+  isAlreadyDone,
+  type Step,
+  stepCommands,
+  stepDiff,
+  stepHosts,
+} from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
@@ -24,7 +32,7 @@ const fingerprint = (step: Step, context: CheckContext): Secret => {
     return new Secret(JSON.stringify([diff?.lines, diff?.whole.reveal()]));
   }
   const commands = stepCommands(step, context).map(({ on, command }) => [on, command.script, command.args]);
-  return new Secret(JSON.stringify(commands));
+  return new Secret(JSON.stringify([commands, commandOf(step)?.alsoConfirmed?.(context)]));
 };
 
 /**
@@ -52,7 +60,7 @@ const stepsWithWork = (steps: readonly Step[], context: CheckContext): readonly 
   const affectedHosts = new Set(affectingWeave.flatMap(stepHosts));
   return steps.filter((step) => {
     if (pending.has(step)) return true;
-    if (step.isRestore) return stepHosts(step).some((id) => affectedHosts.has(id));
+    if (completesStart(step)) return stepHosts(step).some((id) => affectedHosts.has(id));
     return commandOf(step)?.weave === 'starts' && hostsToStop.has(step.on);
   });
 };

@@ -3,13 +3,11 @@ import { render } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
+import type { HostOutcome } from '../steps/action.ts';
 
 // A parallel step sends a command to several hosts at once, but the engine judges one outcome per step. This file
 // merges the hosts' outcomes. One is `unsent` if the command was not sent, and `lost` if it is not known how it ended.
 // The fence is a wrapper on the host that refuses a command unless the cluster's lock there is ours.
-
-/** How the command of a parallel step ended on one host. */
-export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
 
 /** The outcome of a command that has not run to its end on some of several hosts. */
 type PartialOutcome = Extract<Outcome, { kind: 'lost' }> & {
@@ -19,10 +17,16 @@ type PartialOutcome = Extract<Outcome, { kind: 'lost' }> & {
   readonly missedBy: readonly HostAddress[];
 };
 
-/** The outcome of a step's command. */
-export type StepOutcome = Outcome | PartialOutcome;
+/** The outcome of a command that was not sent, because a preparation has not succeeded. */
+type UnpreparedOutcome = Extract<Outcome, { kind: 'unsent' }> & {
+  /** How the preparations ended, and then the commands that took them back. */
+  readonly preparations: readonly HostOutcome[];
+};
 
-const didNotRun = ({ outcome }: HostOutcome): boolean =>
+/** The outcome of a step's command. */
+export type StepOutcome = Outcome | PartialOutcome | UnpreparedOutcome;
+
+export const didNotRun = ({ outcome }: HostOutcome): boolean =>
   outcome.kind === 'unsent' || fenceRefusal(outcome) !== null;
 
 /** Says that the command did not run on a host, or that its result is unknown. Null if it ran to an end. */
@@ -34,7 +38,7 @@ const describeDoubt = (result: HostOutcome): Message | null => {
 };
 
 /** Returns the output of a command, with its host in front of each line. */
-const outputWithHost = ({ on, outcome }: HostOutcome): string => {
+export const outputWithHost = ({ on, outcome }: HostOutcome): string => {
   if (!('stderr' in outcome)) return '';
   const lines = `${outcome.stdout}${outcome.stderr}`.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line) => `${on}: ${line}\n`).join('');

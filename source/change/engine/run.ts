@@ -7,7 +7,7 @@ import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { AwaitedApplication, CheckContext, CheckRecord } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { HostCommand } from '../steps/action.ts';
+import type { HostCommand, Preparation } from '../steps/action.ts';
 import type { Step } from '../steps/step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 
@@ -66,7 +66,11 @@ export type StepPhase =
       readonly heldSince: Millis | null;
     })
   /** The step did not reach its result. `changed` says whether its host may have been changed. */
-  | (CheckedPhase<'failed'> & { readonly why: Message; readonly changed: 'no' | 'maybe' })
+  | (CheckedPhase<'failed'> & {
+      readonly why: Message;
+      readonly changed: 'no' | 'maybe';
+      readonly waivable?: readonly AwaitedApplication[];
+    })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
   /**
@@ -218,6 +222,7 @@ export type RunEffect =
       readonly batch?: readonly BatchCommand[];
       /** Set if the hosts get a job: the commands of later steps that it contains. */
       readonly jobCommands?: readonly BatchCommand[];
+      readonly preparations?: readonly Preparation[];
       readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }

@@ -4,7 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import type { Step } from '../steps/step.ts';
-import type { Run, StepPhase } from './run.ts';
+import type { PhaseOf, Run, StepPhase } from './run.ts';
 import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
 import { readHostsEffect } from './step-readings.ts';
 
@@ -26,11 +26,11 @@ export const markStepFailed = (
   run: Run,
   step: Step,
   now: Millis,
-  { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
+  { why, checks = [], ...failure }: StepProblem & Pick<PhaseOf<'failed'>, 'changed' | 'waivable'>,
 ): RunUpdate => {
   const because = checks.filter(({ level }) => level !== 'pass').map((result) => result.because);
   return withEffects(
-    withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
+    withProblemPhase(run, { phase: 'failed', since: now, why, checks, ...failure }),
     journalEffect({
       kind: 'not-verified',
       step: step.id,

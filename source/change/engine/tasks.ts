@@ -3,7 +3,7 @@ import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
+import { commandOf, completesStart, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-update.ts';
@@ -54,10 +54,10 @@ export const isHostByHost = (steps: readonly Step[]): boolean =>
 
 /**
  * Whether to show these steps under their group's title, such as "Update PEERS on 3 peers", instead of the title of
- * the first step. A step that restores DNS names and addresses after a restart (`isRestore`) keeps its own title.
+ * the first step. A step that completes a start of weave keeps its own title.
  */
 export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
-  if (steps[0]?.isRestore) return false;
+  if (completesStart(steps[0])) return false;
   const group = allSteps(run).filter((step) => step.group && step.group.id === steps[0]?.group?.id);
   if (group.length <= 1) return false;
   const coversOneOfSeveralHosts = hostCount(steps) === 1 && hostCount(group) > 1;

@@ -10,6 +10,7 @@ import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext } from '../checks/check.ts';
 import { isOnlyRetryLeft, withMissedRestart } from '../outages/missed-restart.ts';
 import { withoutOutagesOfStep } from '../outages/run-outages.ts';
+import type { Refusal } from '../steps/action.ts';
 import { hostsToVerify } from '../steps/reads.ts';
 import {
   commandOf,
@@ -110,6 +111,19 @@ const addBatchOutcome = (
   return [{ ...next, at: run.at }, withOneReading([...effects, ...laterEffects])];
 };
 
+/** Fails a step that has left weave alone. If other work is half done, it counts as sent, and its hosts are read. */
+function failRefused(
+  before: Run,
+  step: Step,
+  { why, leavesWork, waivable }: Refusal,
+  now: Millis,
+): RunUpdate {
+  if (!leavesWork) return markStepFailed(before, step, now, { why, waivable, changed: 'no' });
+  const sent = new Set(before.sent).add(step.id);
+  const [run, effects] = markStepFailed({ ...before, sent }, step, now, { why, waivable, changed: 'maybe' });
+  return withEffects(run, ...effects, { kind: 'inspect', hosts: hostsToVerify(step) });
+}
+
 /** Fails a step whose command changed nothing. If the fence did not find our lock record, the lock is lost as well. */
 const failUnchanged = (
   before: Run,
@@ -119,6 +133,12 @@ const failUnchanged = (
   now: Millis,
 ): RunUpdate => {
   const saved = withoutOutagesOfStep(before, step);
+  const outcomes =
+    'preparations' in outcome
+      ? outcome.preparations
+      : [{ on: receivingHosts(step, before.context)[0] ?? '', outcome }];
+  const refusal = commandOf(step)?.refusal?.(outcomes);
+  if (refusal) return failRefused({ ...before, saved }, step, refusal, now);
   const [run, effects] = markStepFailed({ ...before, saved }, step, now, { why, changed: 'no' });
   const isLockRecordGone = fenceRefusal(outcome) === 'record';
   if (!isLockRecordGone || run.lock.kind === 'lost') return [run, effects];

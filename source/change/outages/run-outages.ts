@@ -8,10 +8,11 @@ import type { CheckContext } from '../checks/check.ts';
 import { outagesOf } from '../describe/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
+import { endOfDrain } from '../hooks/outage.ts';
 import type { SavedState } from '../saved-state.ts';
 import { restOfJob } from '../steps/job.ts';
 import { restartCommand } from '../steps/restart-together.ts';
-import { receivingHosts, type Step, stopsWeave } from '../steps/step.ts';
+import { receivingHosts, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
 import { restartsTogether } from './missed-restart.ts';
 import {
   beginOutage,
@@ -29,8 +30,18 @@ import {
 const withLatestState = ({ saved }: Run, context: CheckContext): CheckContext =>
   context.saved === saved ? context : { ...context, saved };
 
-const settledOutages = ({ id, saved }: Run, context: CheckContext | null): readonly HostOutage[] =>
-  savedOutages(saved).map((outage) => (context ? settleOutage(context, outage, id) : outage));
+/** Returns an outage without the time that before-stop took. */
+function withoutDrain(run: Run, context: CheckContext, outage: HostOutage): HostOutage {
+  const { host, open, since } = outage;
+  const stop = open && allSteps(run).find(({ id }) => id === open.step);
+  const stoppedAt = stop && endOfDrain(context, host, stepHosts(stop), run.id);
+  return stoppedAt && since !== null && stoppedAt > since ? { ...outage, since: stoppedAt } : outage;
+}
+
+const settledOutages = (run: Run, context: CheckContext | null): readonly HostOutage[] =>
+  savedOutages(run.saved).map((outage) =>
+    context ? settleOutage(context, withoutDrain(run, context, outage), run.id) : outage,
+  );
 
 /** Returns the outages without those of a stop that has turned out to have run nowhere. */
 function realOutages(run: Run, given: CheckContext): readonly HostOutage[] {

@@ -22,6 +22,7 @@ import { outagesOf } from '../describe/risks.ts';
 import { fullTitle, hostName, runNames } from '../describe/titles.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, taskNumber } from '../engine/tasks.ts';
+import { hooksOn } from '../hooks/state.ts';
 import type { Procedure } from '../procedure.ts';
 import { hostAddresses, type Step, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
 import type { PlanContent } from './plan-schema.ts';
@@ -113,6 +114,8 @@ function checkContent(run: Run, result: CheckRecord): PlanContent['checks'][numb
 
 function hostContent(run: Run, context: CheckContext, address: string): PlanContent['hosts'][number] {
   const { report, facts } = lookUpHost(context, address);
+  const hooks =
+    hooksOn(context, address)?.hooks.map(({ name, digest }) => ({ name, checksum: digest })) ?? [];
   return {
     address,
     name: hostName(run, address),
@@ -120,6 +123,7 @@ function hostContent(run: Run, context: CheckContext, address: string): PlanCont
     weave: report && { peerName: report.name, version: report.version },
     files: facts && startupFiles(facts),
     ...(facts && { scriptLines: scriptLines(facts) }),
+    ...(hooks.length > 0 && { hooks }),
   };
 }
 

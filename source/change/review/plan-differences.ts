@@ -93,6 +93,12 @@ function fileDifferences(on: string, before: Host['files'], now: Host['files']):
   });
 }
 
+const hookDifferences = (on: string, before: Host['hooks'] = [], now: Host['hooks'] = []) =>
+  pairByKey(before, now, ({ name }) => name).flatMap(({ key, planned, current }): readonly Difference[] => {
+    if (!planned || !current) return [{ what: `The hook ${key} is ${current ? 'new' : 'gone'}`, on }];
+    return planned.checksum === current.checksum ? [] : [{ what: `The hook ${key} was edited`, on }];
+  });
+
 const hostDifferences = (on: string, before?: Host, now?: Host): readonly Difference[] => {
   if (now?.isPeer && !before?.isPeer) return [{ what: 'New peer', on }];
   if (before?.isPeer && !now?.isPeer) return [{ what: 'No longer a peer', on }];
@@ -102,6 +108,7 @@ const hostDifferences = (on: string, before?: Host, now?: Host): readonly Differ
   const differences = [
     ...weaveDifferences(on, before.weave, now.weave),
     ...fileDifferences(on, before.files, now.files),
+    ...(before.files && now.files ? hookDifferences(on, before.hooks, now.hooks) : []),
   ];
   if (before.scriptLines && now.scriptLines)
     differences.push(...compareFile("A script of weave's unit", on, before.scriptLines, now.scriptLines));

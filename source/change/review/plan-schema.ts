@@ -29,6 +29,10 @@ const host = z.object({
     )
     .nullable()
     .describe("Weave's environment files and unit, with all hidden that may be a secret; null if not read"),
+  hooks: z
+    .array(z.object({ name: text, checksum: text }))
+    .optional()
+    .describe("The site's hooks on the host. A checksum is salted, and so differs between hosts"),
   scriptLines: texts.optional().describe("What the scripts of weave's unit do with weave, without secrets"),
 });
 

@@ -2,8 +2,8 @@ import type { Message } from '../../base/text/message.ts';
 import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import type { Command } from '../../remote/command.ts';
-import type { Check, CheckContext, CheckRecord } from '../checks/check.ts';
+import type { Command, Outcome } from '../../remote/command.ts';
+import type { AwaitedApplication, Check, CheckContext, CheckRecord } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
 
@@ -12,6 +12,21 @@ import type { SavedState } from '../saved-state.ts';
 
 /** A command, and the host that gets it. */
 export type HostCommand = { readonly on: HostAddress; readonly command: Command<'changes'> };
+
+/** How a command ended on one host. */
+export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
+
+/** A command that must succeed before a step's own is sent to any host. `cancel` takes it back if that doesn't follow. */
+export type Preparation = HostCommand & { readonly cancel: Command<'changes'> };
+
+/** Why a command has left weave alone. */
+export type Refusal = {
+  readonly why: Message;
+  /** Whether something else on a host is half done. */
+  readonly leavesWork: boolean;
+  /** What a person may decide to go on without. */
+  readonly waivable: readonly AwaitedApplication[];
+};
 
 /** The file that a command changes, which a person sees in place of the command. */
 export type ChangedFile = {
@@ -46,6 +61,13 @@ export type CommandAction = {
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
+  /** Explains such an exit code where the last line of output doesn't; otherwise null. */
+  readonly refusal?: (outcomes: readonly HostOutcome[]) => Refusal | null;
+  readonly preparations?: (context: CheckContext) => readonly Preparation[];
+  /** Returns what must stay the same besides the command for a confirmation to hold, as data that JSON can hold. */
+  readonly alsoConfirmed?: (context: CheckContext) => unknown;
+  /** A sentence that says why the command may take long. */
+  readonly whileRunning?: string;
   /** Another way to do the work, if the command fails with a certain exit code. */
   readonly fallback?: {
     readonly code: number;
@@ -149,3 +171,27 @@ export const parallelAction = (
     parallel: { hosts: hosts.map(({ address }) => address), commands, retryTitle: retry?.title },
   };
 };
+
+/** Returns the action of a step on the host `on`, with other texts for its commands. */
+export function withShownCommands(
+  action: CommandAction,
+  on: HostAddress | null,
+  show: (sent: HostCommand, context: CheckContext) => Pick<Command, 'says' | 'does'>,
+): CommandAction {
+  const shown = (sent: HostCommand, context: CheckContext) => ({ ...sent.command, ...show(sent, context) });
+  const { parallel } = action;
+  if (parallel === undefined) {
+    const command = (context: CheckContext) => {
+      const given = action.command(context);
+      return given && on !== null ? shown({ on, command: given }, context) : given;
+    };
+    return { ...action, command };
+  }
+  const commands = (context: CheckContext) =>
+    parallel.commands(context)?.map((sent) => ({ ...sent, command: shown(sent, context) })) ?? null;
+  return {
+    ...action,
+    command: (context) => commands(context)?.[0]?.command ?? null,
+    parallel: { ...parallel, commands },
+  };
+}

@@ -1,32 +1,45 @@
 import { EXIT_JOB_NOT_BEGUN } from '../../remote/job.ts';
 import { readsOn } from '../checks/check.ts';
 import { describeJobFailure, type Job, jobHasEnded, stoppedByJob } from '../checks/service/job.ts';
-import { commandOf, type Step, startsWeave, stepHosts, stopsWeave } from './step.ts';
+import { commandOf, completesStart, type Step, startsWeave, stepHosts, stopsWeave } from './step.ts';
 
 // What one confirmation takes down, the host brings back by itself. This file finds such steps in every procedure, and
 // marks them as a job. They stay steps of their own, each with its command and its checks. `engine/job.ts` sends them.
+
+/** Returns the steps that directly follow a start, complete it on its hosts, and are confirmed with it. */
+function completionOf(steps: readonly Step[], start: Step): readonly Step[] {
+  const rest = steps.slice(steps.indexOf(start) + 1);
+  const belongs = (step: Step) =>
+    completesStart(step) &&
+    step.group !== undefined &&
+    step.group.id === start.group?.id &&
+    stepHosts(step).every((id) => stepHosts(start).includes(id));
+  const end = rest.findIndex((step) => !belongs(step));
+  return end < 0 ? rest : rest.slice(0, end);
+}
 
 /** Returns the job that begins at this step; null unless it stops weave, and its group starts weave there again. */
 function findJob(steps: readonly Step[], first: Step, change: string): Job | null {
   if (!stopsWeave(first)) return null;
   const rest = steps.slice(steps.indexOf(first));
   const startAt = rest.findIndex(startsWeave);
-  const [start, next] = startAt < 0 ? [] : rest.slice(startAt);
+  const start = rest[startAt];
   if (start === undefined) return null;
   const isInGroup = ({ group, action }: Step) =>
     group !== undefined && group.id === first.group?.id && action.kind === 'command';
   const later = rest.slice(1, startAt + 1);
   if (!later.every((step) => isInGroup(step) && step.on === first.on)) return null;
-  if (next?.isRestore && isInGroup(next)) later.push(next);
-  return { change, steps: [first, ...later].map(({ id }) => id), start: start.id };
+  return {
+    change,
+    steps: [first, ...later, ...completionOf(steps, start)].map(({ id }) => id),
+    start: start.id,
+  };
 }
 
-/** Returns the job of a start that is confirmed together with its restore, but not with its stop; otherwise null. */
-function findStartJob(start: Step, next: Step | undefined, change: string): Job | null {
-  const isRestoredAtOnce = next?.isRestore && next.group !== undefined && next.group.id === start.group?.id;
-  return startsWeave(start) && isRestoredAtOnce
-    ? { change, steps: [start.id, next.id], start: start.id }
-    : null;
+/** Returns the job of a start that is confirmed together with its completion, but not with its stop; otherwise null. */
+function findStartJob(steps: readonly Step[], start: Step, change: string): Job | null {
+  const later = startsWeave(start) ? completionOf(steps, start) : [];
+  return later.length > 0 ? { change, steps: [start, ...later].map(({ id }) => id), start: start.id } : null;
 }
 
 /** Returns the first step of a job, which is done only once the whole job has ended. */
@@ -52,8 +65,8 @@ function asFirstStep(given: Step, job: Job): Step {
 /** Marks the jobs among the steps of a change. */
 export function withJobs(steps: readonly Step[], change: string): readonly Step[] {
   const restarts = steps.flatMap((step) => findJob(steps, step, change) ?? []);
-  const starts = steps.flatMap((step, at) =>
-    restarts.some(({ start }) => start === step.id) ? [] : (findStartJob(step, steps[at + 1], change) ?? []),
+  const starts = steps.flatMap((step) =>
+    restarts.some(({ start }) => start === step.id) ? [] : (findStartJob(steps, step, change) ?? []),
   );
   const jobs = [...restarts, ...starts];
   const jobByStep = new Map(jobs.flatMap((job) => job.steps.map((id) => [id, job] as const)));

@@ -21,8 +21,8 @@ const stepReads = (step: Step): readonly HostRead[] => [
   ...checkReads([...step.preconditions, ...step.postconditions, ...(commandOf(step)?.retryChecks ?? [])]),
 ];
 
-const isExtraRead = ({ extraFacts = [], entries, writes }: HostRead): boolean =>
-  extraFacts.length > 0 || entries !== undefined || writes !== undefined;
+const isExtraRead = ({ extraFacts = [], entries, writes, occasion }: HostRead): boolean =>
+  extraFacts.length > 0 || entries !== undefined || writes !== undefined || occasion !== undefined;
 
 /** Returns the hosts that must be read again before the checks of this step run. */
 export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
@@ -87,7 +87,10 @@ export const probeOptionsFor = (
   );
   const writes = [...new Set(reads.flatMap((read) => read.writes ?? []))];
   const units = [...new Set(reads.flatMap((read) => read.units ?? []))];
+  // A plan never leaves its pre-check, and so never runs a hook.
+  const occasion = isPreCheck || isVerifying ? undefined : reads.find((read) => read.occasion)?.occasion;
   return {
+    ...(occasion && { ready: true, occasion }),
     ...(units.length > 0 && { units }),
     ...(writes.length > 0 && { writes }),
     ...Object.fromEntries(factNames.map((name) => [name, true])),

@@ -125,6 +125,8 @@ export type Step = {
    * known in advance, so the confirmation and the review of that restart cover it.
    */
   readonly isRestore?: true;
+  /** Set if the step runs the hook after-start. Like a restore, it has work only once weave was stopped or started. */
+  readonly isAfterStart?: true;
   /** The job that the step is a part of. `withJobs` sets it. */
   readonly job?: Job;
   /** Set if the step stops a weave that is not to run again. That is no outage, and nobody is told to start it. */
@@ -162,6 +164,9 @@ export function startsWeave(step: Step): boolean {
   const effect = commandOf(step)?.weave;
   return effect === 'starts' || effect === 'restarts';
 }
+
+/** Whether the step completes a start of weave, and so can be a part of its job. */
+export const completesStart = (step?: Step): boolean => Boolean(step?.isRestore || step?.isAfterStart);
 
 /** Returns the diff of the file that a step writes, if there is one and it can be computed. */
 export const stepDiff = (step: Step, context: CheckContext) => commandOf(step)?.file?.diff?.(context);

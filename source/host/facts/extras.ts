@@ -14,5 +14,6 @@ export const EXTRAS = [
   'job', // The record of the host's last job.
   'applications', // The units around weave's, the clients of its proxy, and the health of containers.
   'sockets', // Whom the containers are connected to.
+  'ready', // A run of the site's hook of that name.
 ] as const;
 export type Extra = (typeof EXTRAS)[number];

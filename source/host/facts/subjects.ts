@@ -28,5 +28,6 @@ export const GAP_SUBJECTS = {
   health: 'health of containers',
   connections: 'connections of containers',
   job: 'record of the restart',
+  hooks: 'hooks',
 } as const;
 export type GapSubject = keyof typeof GAP_SUBJECTS;

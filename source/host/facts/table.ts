@@ -5,6 +5,7 @@ import { containerNames, containers } from './containers.ts';
 import { disk, protectedFiles, shortages } from './disk.ts';
 import { container, docker, images, leftovers } from './docker.ts';
 import { type Fact, readFact } from './fact.ts';
+import { hooks, ready } from './hooks.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
 import { bridge, firewall, iptables, leftBridge } from './path.ts';
@@ -44,6 +45,8 @@ export const factTable = {
   applications,
   protectedFiles,
   sockets,
+  hooks,
+  ready,
 };
 
 export type FactName = keyof typeof factTable;

@@ -5,6 +5,7 @@
 #   packages      the Docker that an update would install
 #   applications  the units around weave's, the clients of its proxy, and the health of containers
 #   sockets       whom the containers are connected to
+#   ready         the answer of the site's hook of that name
 #
 # Arguments, output and exit code are those of probe.sh, which is included at the end and calls these functions.
 # They use its helpers and variables: $sudo and $long_timeout (command prefixes), $docker (the command), $weave (the
@@ -60,4 +61,5 @@ emit_docker_update() {
 
 . ./probe/applications.sh
 . ./probe/sockets.sh
+. ./probe/ready.sh
 . ./probe.sh

@@ -15,10 +15,11 @@
 #              ssh       the addresses at both ends of this SSH connection
 #              job       the record of the last restart that the host ran by itself
 #              files     less, for an edit of a file: no firewall, containers, leftovers, disks or version of Docker
-#              upgrade, packages, applications, sockets  see probe-extended.sh
+#              upgrade, packages, applications, sockets, ready  see probe-extended.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
 #            for a path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
 #            `--write PATH` tries a write beside that file. `--unit NAME` adds a unit to the applications.
+#            `--ready OCCASION` is what the hook `ready` is told.
 #            Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
@@ -65,10 +66,11 @@ exec 2>/dev/null </dev/null
 . ./probe/network.sh
 . ./probe/bridge.sh
 . ./probe/trial.sh
+. ./probe/hooks.sh
 . ./probe/inspect.sh
 
 # Read the pairs of options. The triples stay in "$@".
-more_env_files= more_unit_files= needs= backups_of= writes= more_units=
+more_env_files= more_unit_files= needs= backups_of= writes= more_units= occasion=
 while :; do
   case $1 in
   # One path on each line. The `?` tells emit_env_files to put the root folder of a demo host in front.
@@ -77,6 +79,7 @@ while :; do
   --backups) backups_of=$2 ;;
   --write) writes=$writes$2$nl ;;
   --unit) more_units="$more_units $2" ;;
+  --ready) occasion=$2 ;;
   --needs) needs="$needs $2" ;;
   *) break ;;
   esac

@@ -1,9 +1,8 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
-import type { HostOutcome } from '../../change/engine/parallel-outcome.ts';
 import type { BatchCommand } from '../../change/engine/run.ts';
-import type { HostCommand } from '../../change/steps/action.ts';
+import type { HostCommand, HostOutcome } from '../../change/steps/action.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import type { Outcome, Progress } from '../../remote/command.ts';
@@ -27,7 +26,7 @@ type SendParts = HostAccess & {
 };
 
 /** Builds the outcome of a command that was not sent, for the reason in `message`. */
-const unsent = (message: Message): Outcome => ({
+export const unsent = (message: Message): Extract<Outcome, { kind: 'unsent' }> => ({
   kind: 'unsent',
   why: {
     kind: 'closed',

@@ -1,11 +1,13 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Clock, Millis } from '../../base/time.ts';
-import { mergeOutcomes } from '../../change/engine/parallel-outcome.ts';
+import { didNotRun, mergeOutcomes, outputWithHost } from '../../change/engine/parallel-outcome.ts';
 import type { EffectOf, EventOf } from '../../change/engine/run.ts';
-import type { HostCommand } from '../../change/steps/action.ts';
-import type { Progress } from '../../remote/command.ts';
+import type { HostCommand, HostOutcome } from '../../change/steps/action.ts';
+import { lastErrorLine } from '../../host/reasons.ts';
+import { type Progress, succeeded } from '../../remote/command.ts';
 import { outcomeInJob } from '../../remote/job.ts';
 import type { ChangeLog } from './change-log.ts';
-import { type HostAccess, noneSent, sendCommands } from './send-commands.ts';
+import { type HostAccess, noneSent, sendCommands, unsent } from './send-commands.ts';
 import type { StepAnnouncer } from './step-announcer.ts';
 
 type SendStepParts = {
@@ -51,8 +53,42 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
   });
 };
 
+/** Sends commands that belong to the step but are not its own, and logs all their output. */
+async function sendBeside(
+  effect: EffectOf<'run'>,
+  [first, ...alongside]: readonly HostCommand[],
+  parts: SendStepParts,
+) {
+  if (first === undefined) return [];
+  const outcomes = await announceAndSend(
+    { ...effect, ...first, alongside, batch: [], jobCommands: [] },
+    parts,
+  );
+  const merged = mergeOutcomes(outcomes);
+  const output = { stdout: outcomes.map(outputWithHost).join(''), stderr: '' };
+  parts.log.writeOutcome(effect.step, effect.attempt, { ...merged, ...output });
+  return outcomes;
+}
+
+/** Takes back the preparations of these hosts. Each is sent alone, so that a lost host keeps no other waiting. */
+async function cancelPreparations(
+  effect: EffectOf<'run'>,
+  hosts: readonly HostOutcome[],
+  parts: SendStepParts,
+) {
+  const sending = (effect.preparations ?? [])
+    .filter(({ on }) => hosts.some((host) => host.on === on))
+    .map(({ on, cancel }) => sendBeside(effect, [{ on, command: cancel }], parts));
+  return (await Promise.all(sending)).flat();
+}
+
+function describeUnprepared({ on, outcome }: HostOutcome): Message {
+  const cause = 'why' in outcome ? outcome.why.text : lastErrorLine(`${outcome.stdout}\n${outcome.stderr}`);
+  return msg`the part that must come first was not seen to pass on ${hostRef(on)}: ${cause}`;
+}
+
 /** Sends the commands of a step and of its batch, logs how they ended, and returns that as an event for the engine. */
-export const sendStep = async (
+const sendOwnCommands = async (
   effect: EffectOf<'run'>,
   parts: SendStepParts,
 ): Promise<EventOf<'outcome'>> => {
@@ -74,5 +110,29 @@ export const sendStep = async (
     const ofItsHosts = ofStep.filter(({ on }) => commands.some((later) => later.on === on));
     parts.log.writeOutcome(id, attempt, mergeInJob(id, ofItsHosts));
   }
+  if (effect.preparations) await cancelPreparations(effect, ofStep.filter(didNotRun), parts);
   return { kind: 'outcome', attempt, outcome, batch };
 };
+
+async function sendWithPreparations(
+  given: EffectOf<'run'>,
+  parts: SendStepParts,
+): Promise<EventOf<'outcome'>> {
+  const { attempt, preparations = [] } = given;
+  const prepared = await sendBeside(given, preparations, parts);
+  if (prepared.every(didNotRun)) return { kind: 'outcome', attempt, outcome: mergeOutcomes(prepared) };
+  const effect = { ...given, confirmed: undefined };
+  const failed = prepared.find(({ outcome }) => !succeeded(outcome));
+  if (failed === undefined) return sendOwnCommands(effect, parts);
+  const cancelled = await cancelPreparations(
+    effect,
+    prepared.filter(({ outcome }) => succeeded(outcome)),
+    parts,
+  );
+  const outcome = { ...unsent(describeUnprepared(failed)), preparations: [...prepared, ...cancelled] };
+  return { kind: 'outcome', attempt, outcome };
+}
+
+/** Sends a step. If it has preparations, its own commands go out only once all of these have succeeded. */
+export const sendStep: typeof sendOwnCommands = (effect, parts) =>
+  effect.preparations ? sendWithPreparations(effect, parts) : sendOwnCommands(effect, parts);

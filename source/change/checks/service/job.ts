@@ -1,9 +1,11 @@
 import { endSentence } from '../../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { knownValue } from '../../../host/facts/known.ts';
+import { parseHookRuns } from '../../../host/hooks.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { JobPart } from '../../../host/job.ts';
 import { lastErrorLine } from '../../../host/reasons.ts';
+import { describeFailure } from '../../hooks/failure.ts';
 import { hasEndedOldWeave, runsOldWeave } from '../../outages/outages.ts';
 import { type Check, type CheckContext, checkOn, inconclusive, mergeIssues, readsOn } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
@@ -52,6 +54,9 @@ export function describeJobFailure(context: CheckContext, id: HostAddress, job: 
     .map((step) => findJobPart(context, id, job, step))
     .find((part) => part?.end && part.end.code !== 0);
   if (failed === undefined || stillRuns(context, id, job)) return null;
+  const hooks = parseHookRuns(failed.output.split('\n')).filter(({ hasPassed }) => !hasPassed);
+  if (hooks.length > 0)
+    return msg`${joinMessages(hooks.map((run) => describeFailure(id, run)))} Weave was not stopped.`;
   const error = endSentence(lastErrorLine(failed.output) || `exit code ${failed.end?.code}`);
   const sequel =
     findJobPart(context, id, job, job.start)?.end?.code === 0

@@ -108,6 +108,8 @@ emit_added() {
 inspect() {
   emit_fence_state
   if wants job; then emit_job; fi
+  emit_hooks
+  if wants ready; then emit_ready; fi
   emit_unit_files
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi

@@ -1,0 +1,135 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { afterStartCommand } from '../../remote/hooks.ts';
+import { type Check, type CheckContext, checkOn, inconclusive } from '../checks/check.ts';
+import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
+import { lockHeldOnAll } from '../checks/service/service.ts';
+import type { SavedState } from '../saved-state.ts';
+import { commandAction, parallelAction } from '../steps/action.ts';
+import {
+  hostAddresses,
+  requireHost,
+  type Step,
+  startsWeave,
+  step,
+  stepHosts,
+  waitUpTo,
+} from '../steps/step.ts';
+import { whyUnfit } from './checks.ts';
+import { savePayments } from './debt.ts';
+import { TIME_LIMIT } from './describe.ts';
+import { describeFailure } from './failure.ts';
+import { canRun, findHook, type HookedChange, hooksOn, plannedHosts } from './state.ts';
+
+const nothingIsOwed = (ids: readonly HostAddress[]): Check =>
+  checkOn(
+    ids,
+    'hook-after-start',
+    msg`The hook after-start is no longer owed on ${listHosts(ids)}`,
+    (context) =>
+      checkFactsOfEach(context, ids, ({ hooks }, id) => {
+        if (!hooks.known)
+          return inconclusive(msg`The hooks of ${hostRef(id)} can't be read: ${hooks.because}.`);
+        const { debt } = hooks.value;
+        if (debt?.failure) return describeFailure(id, debt.failure);
+        return debt && msg`The hook after-start has yet to pass on ${hostRef(id)}.`;
+      }),
+  );
+
+const failureOn =
+  (ids: readonly HostAddress[]): Step['wait']['failFastReason'] =>
+  (context, since) => {
+    const failures = ids.flatMap((id) => {
+      const failure = hooksOn(context, id)?.debt?.failure;
+      const isBusy = knownValue(lookUpHost(context, id).facts?.running);
+      const isFinal = (context.readings.get(id)?.at ?? 0) >= since && !isBusy;
+      return failure && isFinal ? describeFailure(id, failure) : [];
+    });
+    if (failures.length === 0) return null;
+    return msg`${joinMessages(failures.slice(0, 3))} Until it passes, the host may be out of service, and no other peer is touched.`;
+  };
+
+function afterStartStep(start: Step, hosts: readonly HostConfig[], change: HookedChange): Step {
+  const ids = hostAddresses(hosts);
+  const occasion = { ...change, turn: stepHosts(start) };
+  const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
+  const hasFailed = (id: HostAddress, context: CheckContext) => Boolean(hooksOn(context, id)?.debt?.failure);
+  // Whoever tries again has been told of a unit that is down.
+  const command = (host: HostConfig, context: CheckContext) =>
+    afterStartCommand(host, occasion, { awaitsUnits: !hasFailed(host.address, context) });
+  const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
+  const { on, group, undo } = start;
+  return step({
+    id: `hook-after-${start.id}`,
+    title: titleFor(ids),
+    label: 'run after-start',
+    why: `It puts the host back into service, and may take up to ${TIME_LIMIT}.`,
+    on,
+    group,
+    undo,
+    isAfterStart: true,
+    abandon: { rollsBack: start.abandon?.rollsBack },
+    autoSkipReason: start.autoSkipReason,
+    optional: (context) =>
+      ids.some((id) => hasFailed(id, context) || !canRun(context, id, 'after-start'))
+        ? 'the hook stays owed, and the host may stay out of service'
+        : null,
+    preconditions: [
+      lockHeldOnAll(ids),
+      checkOn(ids, 'hook-fit', 'The hook after-start can run', (context) =>
+        checkFactsOfEach(context, ids, (_, id) =>
+          isPaid(id, context) ? null : whyUnfit(context, id, 'after-start'),
+        ),
+      ),
+    ],
+    action: {
+      ...(on === null
+        ? parallelAction(hosts, command, { retry: { isDone: isPaid, title: titleFor } })
+        : commandAction((context) => command(requireHost(hosts, on), context))),
+      inJob: (id) => afterStartCommand(requireHost(hosts, id), occasion, { awaitsUnits: true }),
+      alsoConfirmed: (context) => ids.map((id) => findHook(context, id, 'after-start')?.digest),
+    },
+    postconditions: [nothingIsOwed(ids)],
+    wait: waitUpTo(20_000, { failFastReason: failureOn(ids) }),
+    saveState: (context) => savePayments(context, ids),
+  });
+}
+
+/** Returns the step that after-start follows. Of several stopped peers, all start first, so that no hook delays one. */
+function lastBeforeHook(steps: readonly Step[], start: Step): Step {
+  const last = (start.isTestedAtEnd && steps.findLast(startsWeave)) || start;
+  const next = steps[steps.indexOf(last) + 1];
+  return next?.isRestore ? next : last;
+}
+
+/** Adds after-start behind each start of weave and its restore, in one group with them. */
+export function withAfterStartSteps(
+  steps: readonly Step[],
+  saved: SavedState,
+  change: HookedChange,
+): readonly Step[] {
+  const planned = plannedHosts(saved, 'after-start');
+  const additions = steps.filter(startsWeave).flatMap((start) => {
+    const hosts = change.hosts.filter(
+      ({ address }) => planned.includes(address) && stepHosts(start).includes(address),
+    );
+    if (hosts.length === 0) return [];
+    const group = start.group ?? {
+      id: start.id,
+      title: () => start.title,
+      label: () => start.label ?? start.title,
+    };
+    return {
+      start,
+      behind: lastBeforeHook(steps, start),
+      hook: afterStartStep({ ...start, group }, hosts, change),
+    };
+  });
+  return steps.flatMap((given) => {
+    const own = additions.find(({ start, behind }) => given === start || given === behind);
+    const hooks = additions.filter(({ behind }) => given === behind).map(({ hook }) => hook);
+    return own ? [{ ...given, group: own.hook.group }, ...hooks] : given;
+  });
+}

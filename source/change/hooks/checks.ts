@@ -1,0 +1,64 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
+import { type HookName, hookPath } from '../../host/hooks.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Occasion } from '../../remote/hooks.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  checkOn,
+  inconclusive,
+  pass,
+  withCommands,
+} from '../checks/check.ts';
+import { checkFactsOfEach } from '../checks/host-lookup.ts';
+import { describeFlaws } from './describe.ts';
+import { describeFailure } from './failure.ts';
+import { awaitedHook, findHook, hooksOn, mayRunWeave } from './state.ts';
+
+/** Returns the result that blocks because a planned hook can't run; null if it can. */
+export function whyUnfit(context: CheckContext, id: HostAddress, name: HookName) {
+  if (hooksOn(context, id) === undefined)
+    return inconclusive(msg`The hooks of ${hostRef(id)} can't be read now.`);
+  const hook = findHook(context, id, name);
+  if (hook === undefined)
+    return block(msg`The hook ${name} on ${hostRef(id)} was deleted during this change.`);
+  const { text, commands } = describeFlaws(id, hook);
+  return hook.flaws.length === 0 ? null : withCommands(block(text), id, commands);
+}
+
+/** Checks that before-stop can still run on those of these hosts whose weave runs. */
+export const canDrain = (ids: readonly HostAddress[]): Check =>
+  checkOn(ids, 'hook-before-stop', msg`The hook before-stop can run on ${listHosts(ids)}`, (context) =>
+    checkFactsOfEach(context, ids, (_, id) => {
+      const issue = mayRunWeave(context, id) ? whyUnfit(context, id, 'before-stop') : null;
+      return issue && { ...issue, awaited: awaitedHook(id, 'before-stop', true) };
+    }),
+  );
+
+/** Checks that `ready` passes on those of these hosts whose weave runs. Each reading for this check runs the hook. */
+export const hostsAreReady = (ids: readonly HostAddress[], occasion: Occasion): Check =>
+  checkOn(
+    ids.map((host) => ({ host, occasion })),
+    'hook-ready',
+    'The hook ready passes on every running peer that has one',
+    (context) => {
+      const running = ids.filter((id) => mayRunWeave(context, id));
+      const issue = checkFactsOfEach(context, running, ({ ready }, id) => {
+        const unfit = whyUnfit(context, id, 'ready');
+        const awaited = awaitedHook(id, 'ready', unfit?.level === 'block');
+        if (unfit) return { ...unfit, awaited };
+        if (!ready.known)
+          return {
+            ...inconclusive(msg`The hook ready on ${hostRef(id)} has no result: ${ready.because}.`),
+            awaited,
+          };
+        if (ready.value.hasPassed) return null;
+        return { ...withCommands(block(describeFailure(id, ready.value)), id, [hookPath('ready')]), awaited };
+      });
+      return (
+        issue ?? (running.length === 0 ? null : pass(msg`The hook ready passes on ${listHosts(running)}`))
+      );
+    },
+  );

@@ -1,0 +1,67 @@
+import { knownValue } from '../../host/facts/known.ts';
+import { HOOK_NAMES, type Hook, type HookFacts, type HookName } from '../../host/hooks.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { Occasion } from '../../remote/hooks.ts';
+import { isWaived } from '../applications/decisions.ts';
+import type { AwaitedApplication, CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+
+// Which hooks a change runs. Its pre-check settles that, so that none runs which the plan has not named.
+
+/** The change that hooks run for. */
+export type HookedChange = Omit<Occasion, 'turn'> & { readonly hosts: readonly HostConfig[] };
+
+/** For each hook, the hosts on which it runs. */
+export type HookHosts = Readonly<Record<HookName, readonly HostAddress[]>>;
+
+const planned = defineState({
+  ready: listField('hook-ready'),
+  'before-stop': listField('hook-before-stop'),
+  'after-start': listField('hook-after-start'),
+});
+
+export const plannedHosts = (saved: SavedState, name: HookName): readonly HostAddress[] =>
+  planned.read(saved)[name] ?? [];
+
+export const runsHooks = (saved: SavedState): boolean =>
+  HOOK_NAMES.some((name) => plannedHosts(saved, name).length > 0);
+
+export const hooksOn = (context: CheckContext, id: HostAddress): HookFacts | undefined =>
+  knownValue(lookUpHost(context, id).facts?.hooks);
+
+export const findHook = (context: CheckContext, id: HostAddress, name: HookName): Hook | undefined =>
+  hooksOn(context, id)?.hooks.find((hook) => hook.name === name);
+
+export const canRun = (context: CheckContext, id: HostAddress, name: HookName): boolean =>
+  findHook(context, id, name)?.flaws.length === 0;
+
+/** Whether weave runs on a host, or may. */
+export const mayRunWeave = (context: CheckContext, id: HostAddress): boolean =>
+  (lookUpHost(context, id).container?.status ?? 'running') === 'running';
+
+/** Returns, as saved state, which of the hosts on which a hook is `due` have one. It is empty on a site without hooks. */
+export function captureHooks(context: CheckContext, due: HookHosts): SavedState {
+  // A drained host is owed its after-start even if that must be mended first.
+  const isDrained = (id: HostAddress) =>
+    hooksOn(context, id)?.debt || (due['before-stop'].includes(id) && canRun(context, id, 'before-stop'));
+  const runs = (id: HostAddress, name: HookName) =>
+    canRun(context, id, name) || (name === 'after-start' && findHook(context, id, name) && isDrained(id));
+  const lists = HOOK_NAMES.map((name) => [name, due[name].filter((id) => runs(id, name))] as const);
+  return planned.write(Object.fromEntries(lists.filter(([, ids]) => ids.length > 0)));
+}
+
+/** No unit or container has such a name. */
+const awaitedName = (name: HookName): string => `the hook ${name}`;
+
+/** Returns a hook as something that a person can go on without. */
+export const awaitedHook = (host: HostAddress, name: HookName, hasFailed: boolean): AwaitedApplication => ({
+  host,
+  name: awaitedName(name),
+  hasFailed,
+  isHook: true,
+});
+
+/** Returns the planned hosts of a hook, except where a person has gone on without it. */
+export const activeHosts = (saved: SavedState, name: HookName): readonly HostAddress[] =>
+  plannedHosts(saved, name).filter((id) => !isWaived(saved, id, awaitedName(name)));

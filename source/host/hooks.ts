@@ -1,0 +1,115 @@
+import { clean } from '../base/text/clean.ts';
+import { redactUnknownWords } from '../base/text/secret.ts';
+import { type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
+import { describeReason } from './reasons.ts';
+
+// The site's hooks on one host: their files, and how a run of one has ended.
+
+export const HOOKS_FOLDER = '/etc/weave-console/hooks';
+
+export const HOOK_NAMES = ['ready', 'before-stop', 'after-start'] as const;
+export type HookName = (typeof HOOK_NAMES)[number];
+
+export const hookPath = (name: string): string => `${HOOKS_FOLDER}/${name}`;
+
+const FLAWS = ['unsafe', 'unsafe-link', 'no-file', 'not-executable', 'crlf'] as const;
+
+/** Something that keeps a hook from running. `path` is the file, folder or link that is to blame. */
+export type HookFlaw = { readonly kind: (typeof FLAWS)[number]; readonly path: string };
+
+export type Hook = { readonly name: HookName; readonly digest: string; readonly flaws: readonly HookFlaw[] };
+
+/** One attempt to run a hook. Its texts are redacted. */
+export type HookRun = {
+  readonly name: HookName;
+  readonly hasPassed: boolean;
+  /** A sentence about how it ended. */
+  readonly ending: string;
+  readonly lastLines: readonly string[];
+};
+
+export type HookFacts = {
+  readonly hooks: readonly Hook[];
+  /** The files that were probably meant to be a hook which the host lacks. */
+  readonly nearMisses: readonly { readonly file: string; readonly name: HookName }[];
+  /** Set while after-start is owed. */
+  readonly debt: { readonly failure: HookRun | null } | null;
+  /** The last drain. `stoppedAt` is when the stop followed, in seconds by the host's clock; null until then. */
+  readonly drain: { readonly change: string; readonly stoppedAt: number | null } | null;
+};
+
+export const NO_HOOKS: HookFacts = { hooks: [], nearMisses: [], debt: null, drain: null };
+
+const MAX_LAST_LINES = 5;
+
+/** Parses what `run_hook` of `lib/hook-run.sh` prints. A hook can't forge a result, since its own lines are marked. */
+export function parseHookRuns(lines: readonly string[]): readonly HookRun[] {
+  const runs: HookRun[] = [];
+  let name: HookName | undefined;
+  let output: string[] = [];
+  for (const line of lines.slice(-200)) {
+    const [mark, text] = splitFirstWord(clean(line, 400));
+    const [word, data] = splitFirstWord(text);
+    if (mark === '|') output.push(redactUnknownWords(text.trim()));
+    else if (mark !== 'weave-console-reason') continue;
+    else if (word === 'hook-begins') [name, output] = [HOOK_NAMES.find((known) => known === data), []];
+    else if (name !== undefined) {
+      const ending = describeReason('command', text) ?? '';
+      runs.push({
+        name,
+        hasPassed: word === 'hook-passed',
+        ending,
+        lastLines: output.slice(-MAX_LAST_LINES),
+      });
+      name = undefined;
+    }
+  }
+  return runs;
+}
+
+/** The endings by which people and package managers put a file out of use. */
+const SET_ASIDE = /(?:~|\.(?:bak|old|orig|off|disabled|sample|example|swp|dpkg-\w+|rpm\w+))$/;
+
+const SPELLINGS: Readonly<Record<HookName, RegExp>> = {
+  ready: /^(?:is)?read(?:y|iness)$/,
+  'before-stop': /^(?:before|pre)stop$/,
+  'after-start': /^(?:after|post)start$/,
+};
+
+const resembles = (file: string, name: HookName): boolean =>
+  !SET_ASIDE.test(file) && SPELLINGS[name].test(file.toLowerCase().replace(/\.\w{1,4}$|[^a-z]/g, ''));
+
+function readHook(fields: ProbeFields, name: HookName): Hook | readonly [] {
+  const valuesOf = (field: string) =>
+    fields
+      .all(field)
+      .map((line) => splitFirstWord(clean(line, 400)))
+      .flatMap(([owner, value]) => (owner === name ? value : []));
+  const [digest] = valuesOf('hook');
+  const flaws = [...new Set(valuesOf('hook-flaw'))].slice(0, 10).map((line): HookFlaw => {
+    const [word, path] = splitFirstWord(line);
+    return { kind: FLAWS.find((kind) => kind === word) ?? 'no-file', path: path || hookPath(name) };
+  });
+  return digest === undefined ? [] : { name, digest, flaws };
+}
+
+/** Parses what `probe/hooks.sh` prints. */
+export function readHookFacts(fields: ProbeFields): HookFacts {
+  const hooks = HOOK_NAMES.flatMap((name) => readHook(fields, name));
+  const lacking = HOOK_NAMES.filter((name) => !hooks.some((hook) => hook.name === name));
+  const files = fields.all('hook-folder-entry').map((file) => clean(file, 255));
+  const owed = fields.all('hook-owed');
+  const [change, state, time] = clean(fields.first('hook-drained') ?? '', 200).split(' ');
+  return {
+    hooks,
+    nearMisses: lacking.flatMap((name) => {
+      const file = files.find((candidate) => resembles(candidate, name));
+      return file === undefined ? [] : { file, name };
+    }),
+    debt:
+      owed.length > 0 && !lacking.includes('after-start')
+        ? { failure: parseHookRuns(owed)[0] ?? null }
+        : null,
+    drain: change ? { change, stoppedAt: state === 'stopped' ? (parseInteger(time) ?? 0) : null } : null,
+  };
+}

@@ -1,0 +1,103 @@
+import type { Millis } from '../base/time.ts';
+import { hookPath } from '../host/hooks.ts';
+import type { HostAddress, HostConfig } from '../host/inventory.ts';
+import { type Command, changes } from './command.ts';
+import { leasePaths } from './lock/files.ts';
+import { scripts } from './scripts.ts';
+import { weaveSetupArguments } from './weave.ts';
+
+/** The time limit of before-stop and of after-start. Load balancers commonly take 5 minutes for a drain. */
+export const HOOK_TIME: Millis = 600_000;
+/** The time limit of `ready`, which is repeated. It runs within a reading, and that must stay fresh. */
+export const READY_TIME: Millis = 20_000;
+/** How long a host waits for weave and its units before after-start. */
+const RETURN_TIME: Millis = 180_000;
+/** The time for a hook, and for the script around it. */
+const RUN_TIME = HOOK_TIME + 30_000;
+
+/** The exit code if before-stop has not passed, and weave was left alone. */
+export const EXIT_NOT_DRAINED = 78;
+
+/** What a hook is told: the kind and the id of the change, and the hosts whose turn it is. */
+export type Occasion = { readonly kind: string; readonly id: string; readonly turn: readonly HostAddress[] };
+
+/** The checksums of the hooks that a person has confirmed. A hook without one doesn't run. */
+export type ConfirmedHooks = { readonly beforeStop?: string; readonly afterStart?: string };
+
+export const formatOccasion = ({ address }: HostConfig, { kind, id, turn }: Occasion): string =>
+  [kind, id, address, ...turn].join(' ');
+
+/** Returns the file that a host has while it owes after-start. */
+export const debtFile = ({ stateDir }: HostConfig): string => `${stateDir}/after-start-owed`;
+
+const setupArguments = (host: HostConfig, occasion: Occasion): readonly string[] => [
+  host.stateDir,
+  host.layout?.root ?? '',
+  formatOccasion(host, occasion),
+  String(HOOK_TIME / 1000),
+];
+
+const drainArguments = (host: HostConfig, occasion: Occasion, hooks: ConfirmedHooks): readonly string[] => [
+  ...setupArguments(host, occasion),
+  hooks.beforeStop ?? '-',
+  hooks.afterStart ?? '-',
+];
+
+/** Wraps a command that stops, resets or starts weave, so that before-stop runs first, and after-start is owed. */
+export const withHooksAround = (
+  host: HostConfig,
+  occasion: Occasion,
+  hooks: ConfirmedHooks,
+  fate: 'stays' | 'leaves',
+  inner: Command<'changes'>,
+): Command<'changes'> => ({
+  ...inner,
+  script: scripts.hooksAround,
+  args: [...drainArguments(host, occasion, hooks), fate, inner.name, inner.script, ...inner.args],
+  timeout: inner.timeout + (hooks.beforeStop === undefined ? 0 : 2 * RUN_TIME),
+});
+
+/** Builds the command that runs before-stop alone. If no stop follows, the host runs after-start by itself. */
+export const drainCommand = (
+  host: HostConfig,
+  occasion: Occasion,
+  hooks: ConfirmedHooks,
+): Command<'changes'> =>
+  changes(
+    'hook-drain',
+    scripts.hooksDrain,
+    [...drainArguments(host, occasion, hooks), leasePaths(host.runtimeDir).folder],
+    2 * RUN_TIME,
+    { says: hookPath('before-stop') },
+  );
+
+/** Builds the command that takes `drainCommand` back. */
+export const putBackCommand = (
+  host: HostConfig,
+  occasion: Occasion,
+  hooks: ConfirmedHooks,
+): Command<'changes'> =>
+  changes('hook-put-back', scripts.hooksPutBack, setupArguments(host, occasion), RUN_TIME, {
+    says: hooks.afterStart && hookPath('after-start'),
+  });
+
+/** Builds the command that runs after-start once weave is back, and with `awaitsUnits` its units, too. */
+export function afterStartCommand(
+  host: HostConfig,
+  occasion: Occasion,
+  { awaitsUnits }: { readonly awaitsUnits: boolean },
+): Command<'changes'> {
+  const [, control = '', , unit = ''] = weaveSetupArguments(host);
+  const { WEAVE_HTTP_ADDR = control, WEAVE_CONTAINER_NAME = 'weave' } = host.layout?.callVariables ?? {};
+  const args = [
+    ...setupArguments(host, occasion),
+    String(RETURN_TIME / 1000),
+    unit,
+    WEAVE_HTTP_ADDR,
+    WEAVE_CONTAINER_NAME,
+    awaitsUnits ? 'with-units' : 'anyway',
+  ];
+  return changes('hook-after-start', scripts.hooksAfterStart, args, RETURN_TIME + RUN_TIME, {
+    says: hookPath('after-start'),
+  });
+}

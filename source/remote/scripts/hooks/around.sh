@@ -1,0 +1,28 @@
+# Runs before-stop and notes that after-start is owed, and only then runs the script that stops, resets or starts weave.
+#
+# Arguments: those of lib/hook-drain.sh, then `stays` or `leaves`: what the host does in the cluster.
+#            Then name, text and arguments of the other script, which gets the input.
+# Output:    that of `run_hook` and of the other script.
+# Exit code: 78 if weave was left alone; otherwise that of the other script.
+
+. ./lib/hook-drain.sh
+
+fate=$1 name=$2 script=$3
+shift 3
+
+if [ "$before_stop" = - ]; then
+  # A full disk must not keep a stopped weave from starting.
+  owe
+else
+  case $(cat -- "$state/drained" 2>/dev/null) in "$waiting "*) ;; *) drain ;; esac
+  keep drained "$change stopped $(date +%s)" || keep drained ''
+fi </dev/null
+
+sh -c "$script" "$name" "$@"
+ended=$?
+case $ended in
+0) [ "$fate" = stays ] || { keep after-start-owed ''; keep drained ''; } ;;
+# The other script has left weave alone. Its reason must stay the last line.
+75 | 78) [ "$before_stop" = - ] || put_back >/dev/null ;;
+esac
+exit $ended
