@@ -93,7 +93,8 @@ export function afterStartCommand(
     ...setupArguments(host, occasion),
     String(RETURN_TIME / 1000),
     unit,
-    WEAVE_HTTP_ADDR,
+    // As in `lib/weave-setup.sh`, an address that the config sets wins over that of the unit.
+    control === '127.0.0.1:6784' ? WEAVE_HTTP_ADDR : control,
     WEAVE_CONTAINER_NAME,
     awaitsUnits ? 'with-units' : 'anyway',
   ];

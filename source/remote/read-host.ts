@@ -129,6 +129,9 @@ const layoutArguments = ({ layout }: HostConfig): readonly string[] => [
   ...(layout?.needs ?? []).flatMap((name) => ['--needs', name]),
 ];
 
+const readyArguments = (peer: HostConfig, { occasion }: ProbeOptions): readonly string[] =>
+  occasion ? ['--ready', formatOccasion(peer, occasion)] : [];
+
 /** Returns the arguments that ask the probe for the extra facts of a change, and to look up these `addresses`. */
 const optionArguments = (
   peer: HostConfig,
@@ -138,13 +141,12 @@ const optionArguments = (
 ): readonly string[] => {
   const extras = [...EXTRAS, 'files' as const].filter((extra) => options[extra]);
   // To the script, `-` means "none": no extras here, and no port to test below.
-  const args = [extras.join() || '-', ...layoutArguments(peer)];
+  const args = [extras.join() || '-', ...layoutArguments(peer), ...readyArguments(peer, options)];
   if (options.starts && peer.layout?.hasUnit === false)
     for (const name of needsOfNewUnit(peer))
       if (!peer.layout.needs.includes(name)) args.push('--needs', name);
   for (const path of options.writes ?? []) args.push('--write', path);
   args.push(...(options.units ?? []).flatMap((name) => ['--unit', name]));
-  if (options.occasion) args.push('--ready', formatOccasion(peer, options.occasion));
   // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {

@@ -72,6 +72,7 @@ exec 2>/dev/null </dev/null
 # Read the pairs of options. The triples stay in "$@".
 more_env_files= more_unit_files= needs= backups_of= writes= more_units= occasion=
 while :; do
+  # shellcheck disable=SC2034 # Only probe-extended.sh needs $occasion.
   case $1 in
   # One path on each line. The `?` tells emit_env_files to put the root folder of a demo host in front.
   --environment) more_env_files="$more_env_files?$2$nl" ;;

@@ -1,7 +1,7 @@
 # Waits until weave and the units that stopped with it are back, and then runs after-start.
 #
 # Arguments:         those of lib/hook-setup.sh, then the longest wait in seconds, weave's unit, its control address, the
-#                    name of its container, and `with-units`, or `anyway` if a unit may be down.
+#                    name of its container, and `with-units`, or `anyway` to wait for none.
 # Output, exit code: those of `run_hook`.
 #
 # shellcheck disable=SC2317 # `settle` calls the functions.
@@ -39,8 +39,7 @@ once_back() {
     explain hook-begins after-start
     refuse 1 hook-early weave
   done
-  # The file may be that of an earlier change, whose units are not this one's to wait for.
-  if [ "$mode" = with-units ] && grep -qF -- "$change" "$state/units" 2>/dev/null; then
+  if [ "$mode" = with-units ] && [ -f "$state/units" ]; then
     while read -r mark name _; do
       [ "$mark" != started ] || await_unit "$name" || { explain hook-begins after-start; refuse 1 hook-early "$name"; }
     done <"$state/units"

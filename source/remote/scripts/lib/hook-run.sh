@@ -4,7 +4,7 @@
 #        and those of the hosts whose turn it is.
 
 # exec_hook NAME SECONDS: becomes the hook, with nothing of ours: no input, variable, flock or ignored signal.
-# shellcheck disable=SC2086 # Lists and command prefixes are split into words on purpose.
+# shellcheck disable=SC2016,SC2086 # The inner shell expands $0, and lists are split into words on purpose.
 exec_hook() {
   hook=$1 limit= signals=
   ! command -v timeout >/dev/null || limit="timeout -s KILL $2"

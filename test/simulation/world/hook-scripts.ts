@@ -1,0 +1,124 @@
+import { memoize } from '../../../source/base/memoize.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { type Result, result } from '../../../source/demo/programs/command.ts';
+import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { HOOK_NAMES, HOOKS_FOLDER, type HookName, hookPath } from '../../../source/host/hooks.ts';
+import { modeOf } from './files.ts';
+import { linesOf, type Script, sha256 } from './programs.ts';
+
+// Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `echo TEXT` and `exit N`.
+
+const OWED = `${hostPaths.stateDir}/after-start-owed`;
+const DRAINED = `${hostPaths.stateDir}/drained`;
+
+type HookCall = { readonly name: HookName; readonly weaveRuns: boolean; code?: number };
+
+/** The hooks that have begun on a machine, and the token of the lease there. */
+export const hookState = memoize((_: Machine) => ({
+  calls: [] as HookCall[],
+  lease: (): string | undefined => undefined,
+}));
+
+export const installHook = ({ files }: Machine, name: string, ...lines: readonly string[]): void =>
+  files.write(hookPath(name), ['#!/bin/sh', ...lines, ''].join('\n'), 0o755);
+
+const reason = (text: string): string => `weave-console-reason ${text}\n`;
+const changeIn = (args: readonly string[]): string => args[2]?.split(' ')[1] ?? '';
+
+const digestOf = ({ files }: Machine, name: HookName): string =>
+  sha256(`${files.read(hostPaths.machineId)}${files.read(hookPath(name))}`).slice(0, 16);
+
+async function runHook(machine: Machine, name: HookName): Promise<Result> {
+  const { files, host } = machine;
+  const begins = reason(`hook-begins ${name}`);
+  if (modeOf(files, hookPath(name)) !== '755') return result(1, begins + reason('hook-unfit'));
+  const argumentOf = (word: string) => new RegExp(`^${word} (.*)`, 'm').exec(files.read(hookPath(name)) ?? '')?.[1];
+  const [seconds, text, code = '0'] = ['sleep', 'echo', 'exit'].map(argumentOf);
+  const call: HookCall = { name, weaveRuns: runningWeaver(host) !== null };
+  const { bootId } = host;
+  hookState(machine).calls.push(call);
+  if (seconds) await machine.sleep(Number(seconds) * 1000);
+  if (!host.up || host.bootId !== bootId) return result(137);
+  call.code = Number(code);
+  const ending = reason(code === '0' ? 'hook-passed' : `hook-failed ${code}`);
+  return result(Math.sign(call.code), `${begins}${text ? `| ${text}\n` : ''}${ending}`);
+}
+
+function settle({ files }: Machine, args: readonly string[], ended: Result): Result {
+  if (ended.code === 0) files.remove(OWED);
+  else files.write(OWED, `${changeIn(args)}\n${ended.stdout}`, 0o600);
+  return ended;
+}
+
+async function putBack(machine: Machine, args: readonly string[]): Promise<Result> {
+  machine.files.remove(DRAINED);
+  return machine.files.has(OWED) ? settle(machine, args, await runHook(machine, 'after-start')) : result(0);
+}
+
+function owe({ files }: Machine, args: readonly string[]): void {
+  if (args[5] !== '-') files.write(OWED, `${changeIn(args)}\n`, 0o600);
+}
+
+async function drain(machine: Machine, args: readonly string[]): Promise<Result> {
+  if (args[4] !== digestOf(machine, 'before-stop')) return result(78, reason('hook-changed before-stop'));
+  owe(machine, args);
+  const ended = await runHook(machine, 'before-stop');
+  return ended.code === 1 ? result(78, ended.stdout + (await putBack(machine, args)).stdout) : ended;
+}
+
+const waitingMark = ({ host }: Machine, args: readonly string[]) => `${changeIn(args)} waiting ${host.bootId} `;
+
+/** Models `around.sh`, with `inner` for the script that it runs. */
+export async function runAround(machine: Machine, args: readonly string[], inner: () => Promise<Result> | Result) {
+  const { files, world } = machine;
+  let drained = result(0);
+  if (args[4] === '-') owe(machine, args);
+  else {
+    if (!files.read(DRAINED)?.startsWith(waitingMark(machine, args))) drained = await drain(machine, args);
+    if (drained.code !== 0) return drained;
+    files.write(DRAINED, `${changeIn(args)} stopped ${Math.floor(world.wallAt(world.now) / 1000)}\n`, 0o600);
+  }
+  const ended = await inner();
+  if (ended.code === 0 && args[6] === 'leaves') for (const path of [OWED, DRAINED]) files.remove(path);
+  return { ...ended, stdout: drained.stdout + ended.stdout };
+}
+
+export const hookScripts: Readonly<Record<string, Script>> = {
+  'hook-put-back': putBack,
+  'hook-drain': async (machine, args) => {
+    const { files, world, host } = machine;
+    const { lease } = hookState(machine);
+    const [token, mark] = [lease(), `${waitingMark(machine, args)}${world.now}\n`];
+    const ended = await drain(machine, args);
+    if (ended.code !== 0) return ended;
+    files.write(DRAINED, mark, 0o600);
+    const watch = () => {
+      if (files.read(DRAINED) !== mark || !host.up || !mark.includes(host.bootId)) return;
+      if (token !== undefined && lease() === token) world.after(1_000, watch);
+      else void putBack(machine, args);
+    };
+    world.after(1_000, watch);
+    return ended;
+  },
+  'hook-after-start': async (machine, args) => {
+    for (let left = 10; left > 0 && runningWeaver(machine.host) === null; left--) await machine.sleep(1_000);
+    const early = result(1, reason('hook-begins after-start') + reason('hook-early weave'));
+    return settle(machine, args, runningWeaver(machine.host) ? await runHook(machine, 'after-start') : early);
+  },
+};
+
+/** Returns the lines that `probe/hooks.sh` and `probe/ready.sh` print, without their `= `. */
+export async function hookFields(machine: Machine, runsReady: boolean): Promise<readonly string[]> {
+  const { files } = machine;
+  const names = HOOK_NAMES.filter((name) => files.has(hookPath(name)));
+  const ready = runsReady && runningWeaver(machine.host) ? (await runHook(machine, 'ready')).stdout : '';
+  return [
+    ...files.list(HOOKS_FOLDER).map((file) => `hook-folder-entry ${file}`),
+    ...names.map((name) => `hook ${name} ${digestOf(machine, name)}`),
+    ...names.filter((name) => modeOf(files, hookPath(name)) !== '755').map((name) => `hook-flaw ${name} not-executable`),
+    ...linesOf(files.read(OWED)).map((line) => `hook-owed ${line}`),
+    ...linesOf(files.read(DRAINED)).map((line) => `hook-drained ${line}`),
+    ...linesOf(ready).map((line) => `ready ${line}`),
+  ];
+}

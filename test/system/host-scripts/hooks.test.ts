@@ -1,0 +1,194 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Secret } from '../../../source/base/text/secret.ts';
+import { describeFlaws } from '../../../source/change/hooks/describe.ts';
+import { type Hook, hookPath, parseHookRuns, readHookFacts } from '../../../source/host/hooks.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
+import { ProbeFields } from '../../../source/host/probe-fields.ts';
+import { type Command, changes, commandLine, revealInput } from '../../../source/remote/command.ts';
+import { afterStartCommand, drainCommand, withHooksAround } from '../../../source/remote/hooks.ts';
+import { leasePaths } from '../../../source/remote/lock/files.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const occasion = { kind: 'restart-all', id: 'r1', turn: ['10.0.0.2', '10.0.0.3'] };
+
+function openHost(beforeStop = '', afterStart = '') {
+  const { folder, remove, write } = stubHost({
+    'systemd-run': 'exit 1',
+    curl: 'exit 0',
+    systemctl: 'case $* in *shop*) echo ActiveState=failed ;; *) echo ActiveState=active ;; esac',
+  });
+  onTestFinished(remove);
+  const root = realpathSync(folder);
+  const peer = { ...inventoryPeer({ stateDir: root, runtimeDir: `${root}/lease` }), layout: { root } } as HostConfig;
+  const env = { PATH: `${root}/bin:${process.env.PATH}`, LEAKED: 'yes' };
+  const shell = (line: string, input = '') => spawnSync('sh', ['-c', line], { cwd: root, env, input, encoding: 'utf8' });
+  const read = (name: string) => (existsSync(`${root}/${name}`) ? readFileSync(`${root}/${name}`, 'utf8').trim() : null);
+  write(hookPath('before-stop'), `#!/bin/sh\nprintf 'drain ' >>calls\n${beforeStop}\n`, 0o755);
+  write(hookPath('after-start'), `#!/bin/sh\nprintf 'back ' >>calls\n${afterStart}\n`, 0o755);
+  shell('chmod -R go-w etc');
+  const facts = () => {
+    const { stdout } = shell(`cd '${process.cwd()}/source/remote/scripts'; . ./probe/common.sh; . ./probe/hooks.sh
+      root='${root}' state_dir='${root}'; emit_hooks`);
+    return readHookFacts(new ProbeFields(stdout.split('\n')));
+  };
+  const [before, after] = facts().hooks;
+  const hooks = { beforeStop: before?.digest, afterStart: after?.digest };
+  const run = (command: Command) => {
+    const { status, stdout } = shell(commandLine(command, { sudo: false }), revealInput(command));
+    return { status, runs: parseHookRuns(stdout.split('\n')) };
+  };
+  const stop = (script = '', fate: 'stays' | 'leaves' = 'stays') =>
+    withHooksAround(peer, occasion, hooks, fate, changes('stop', `cat >>calls; ${script}`, [], 1_000, { input: new Secret('stop ') }));
+  return { root, peer, hooks, shell, read, write, facts, run, stop };
+}
+
+describe('a stop between hooks', () => {
+  it.each([
+    ['owes after-start before the drain begins', 'test -f after-start-owed', '', '', [0, 'drain stop', true]],
+    ['puts the host back after a failed drain', 'exit 3', '', '', [78, 'drain back', false]],
+    ['keeps the debt if that fails, too', 'exit 3', 'exit 1', '', [78, 'drain back', true]],
+    ['puts the host back if the stop has left weave alone', '', '', 'exit 78', [78, 'drain stop back', false]],
+    ['keeps the debt after a failed stop', '', '', 'exit 1', [1, 'drain stop', true]],
+    ['keeps the input of the stop from the hook', 'cat', '', '', [0, 'drain stop', true]],
+  ])('%s', (_, beforeStop, afterStart, script, expected) => {
+    const { run, stop, read, facts } = openHost(beforeStop, afterStart);
+    expect([run(stop(script)).status, read('calls'), facts().debt !== null]).toEqual(expected);
+  });
+
+  it('owes nothing once the host has left', () => {
+    const { run, stop, facts } = openHost();
+    expect([run(stop('', 'leaves')).status, facts().debt]).toEqual([0, null]);
+  });
+
+  it.each(['before-stop', 'after-start'])('runs nothing if %s has changed since the question', (name) => {
+    const { run, stop, read, shell } = openHost();
+    shell(`echo true >>.${hookPath(name)}`);
+    expect([run(stop()).status, read('calls')]).toEqual([78, null]);
+  });
+});
+
+describe('a hook', () => {
+  it('gets only the documented variables', () => {
+    const { run, stop, read, peer } = openHost('env >variables');
+    run(stop());
+    const variables = read('variables')?.split('\n').filter((line) => !/^(?:PATH|HOME|PWD|SHLVL|_)=/.test(line));
+    expect(variables?.toSorted()).toEqual([
+      'WEAVE_CONSOLE_CHANGE=r1',
+      'WEAVE_CONSOLE_HOOK=before-stop',
+      `WEAVE_CONSOLE_HOST=${peer.address}`,
+      'WEAVE_CONSOLE_KIND=restart-all',
+      'WEAVE_CONSOLE_TURN=10.0.0.2 10.0.0.3',
+    ]);
+  });
+
+  it.each([
+    ['its last lines', 'seq 100000', ['99996', '99997', '99998', '99999', '100000']],
+    ['errors, and a line without an end', "printf 'catching up' >&2", ['catching up']],
+    ['no secret', 'echo login failed for xK9fq2Lm', ['login failed for (removed)']],
+    ['a result of its own making as mere text', 'echo weave-console-reason hook-failed 0', ['weave-console-reason hook-failed 0']],
+  ])('shows %s', (_, script, lastLines) => {
+    const { run, stop } = openHost(`${script}; exit 3`);
+    expect(run(stop()).runs[0]).toEqual({ name: 'before-stop', hasPassed: false, ending: 'It ended with exit code 3.', lastLines });
+  });
+
+  it('is killed at its time limit', () => {
+    const { run, stop, read } = openHost("trap '' TERM; sleep 600");
+    const { runs } = run({ ...stop(), args: stop().args.with(3, '2') });
+    expect([runs[0]?.ending, read('calls')]).toEqual(['It was killed at its time limit of 2 seconds.', 'drain back']);
+  });
+
+  it('may leave a child, which holds neither the output nor the flock', () => {
+    const { shell, stop, read } = openHost('sleep 600 & echo $! >child');
+    const { status } = shell(`(flock 8; ${commandLine(stop(), { sudo: false })}) 8>lock.running && flock -n lock.running true`);
+    expect([status, process.kill(Number(read('child')), 'SIGKILL')]).toEqual([0, true]);
+  });
+});
+
+describe('a flawed hook', () => {
+  const file = hookPath('before-stop');
+  const linked = `mkdir -m 755 opt; mv .${file} opt/drain; ln -s ../../../opt/drain .${file}`;
+
+  it.each([
+    ['that its group can write', `chmod g+w .${file}`, 'unsafe', file],
+    ['below a folder that all can write', 'chmod o+w etc/weave-console', 'unsafe', '/etc/weave-console'],
+    ['whose target all can write', `${linked}; chmod o+w opt/drain`, 'unsafe', '/opt/drain'],
+    ['whose target is in a shared folder', `${linked}; chmod 1777 opt`, 'unsafe-link', file],
+    [
+      'whose link only passes through a shared folder',
+      `${linked}; mkdir -m 777 tmp; ln -s ../opt/drain tmp/hop; ln -sf "$PWD/tmp/hop" .${file}`,
+      'unsafe-link',
+      file,
+    ],
+    ['without the execute bit', `chmod -x .${file}`, 'not-executable', file],
+    ['with Windows line ends', `printf '#!/bin/sh\\r\\ntrue\\r\\n' >.${file}`, 'crlf', file],
+  ])('%s never runs, and the advice mends it', (_, damage, kind, path) => {
+    const { shell, facts, run, stop, read } = openHost();
+    shell(damage);
+    const hook = facts().hooks[0] as Hook;
+    expect([hook.flaws, run(stop()).status]).toEqual([[{ kind, path }], 78]);
+    expect(read('calls') ?? '').not.toMatch(/drain|stop/);
+    for (const command of describeFlaws('h1', hook).commands)
+      shell(command.replaceAll(' /', ' ./').replace('chown root', 'chown "$(id -u)"'));
+    expect(facts().hooks[0]?.flaws).toEqual([]);
+  });
+
+  it.each([
+    ['a link to nothing', 'ln -s gone'],
+    ['a link to itself', 'ln -s before-stop'],
+    ['a folder', 'mkdir -m 755'],
+    ['a pipe', 'mkfifo -m 755'],
+  ])('may be %s', (_, make) => {
+    const { shell, facts } = openHost();
+    shell(`rm .${file}; ${make} .${file}`);
+    expect(facts().hooks[0]?.flaws).toEqual([{ kind: 'no-file', path: file }]);
+  });
+
+  it.each([
+    ['ready.sh', 1],
+    ['10-Ready', 1],
+    ['ready.bak', 0],
+    ['README', 0],
+    ['before-stop.sh', 0],
+  ])('named %s makes %i near miss', (name, count) => {
+    const { write, facts } = openHost();
+    write(hookPath(name), '');
+    expect(facts().nearMisses).toHaveLength(count);
+  });
+});
+
+it('runs after-start beside a failed unit only when told to', () => {
+  const { run, stop, write, peer, facts, read } = openHost();
+  run(stop());
+  write('units', 'change r1\nstarted shop.service\n');
+  run(afterStartCommand(peer, occasion, { awaitsUnits: true }));
+  expect(facts().debt?.failure?.ending).toContain('shop.service is not back');
+  run(afterStartCommand(peer, occasion, { awaitsUnits: false }));
+  expect([read('calls'), facts().debt]).toEqual(['drain stop back', null]);
+});
+
+describe('a drain ahead of the stop', () => {
+  const openDrained = async () => {
+    const host = openHost();
+    const { folder } = leasePaths(host.peer.runtimeDir);
+    const lease = spawn('sh', ['-c', 'mkdir -p "$0"; exec 9>"$0/lock"; echo token >&9; flock 9; echo; exec cat', folder]);
+    onTestFinished(() => void lease.kill());
+    await once(lease.stdout, 'data');
+    expect(host.run(drainCommand(host.peer, occasion, host.hooks)).status).toBe(0);
+    return { ...host, lease };
+  };
+
+  it('is not repeated by the stop', async () => {
+    const { run, stop, read } = await openDrained();
+    expect([run(stop()).status, read('calls')]).toEqual([0, 'drain stop']);
+  });
+
+  it('is taken back by the host when the lease ends', async () => {
+    const { lease, read } = await openDrained();
+    lease.kill();
+    await expect.poll(() => [read('calls'), read('after-start-owed')], { timeout: 30_000 }).toEqual(['drain back', null]);
+  });
+});
