@@ -19,7 +19,7 @@ export const scenarioDescriptions = {
   'returned-peer': 'a removed peer is back with its old data',
   'old-weave': 'weave needs an upgrade before Docker is updated',
   containers: 'a healthy cluster with containers',
-  applications: 'three replicas with a health check, under units that require weave',
+  applications: 'three replicas with a health check and a hook, under units that need weave',
   'cut-off': 'a flushed firewall, and a link that loses large packets',
   'slow-links': 'a healthy cluster with slow SSH connections',
   big: 'a healthy cluster of 100 peers',

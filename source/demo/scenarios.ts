@@ -4,7 +4,7 @@ import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
 import { type ScenarioName, USUAL_CONTAINERS } from './scenario-names.ts';
 import { movedAddress, type Testbed } from './testbed.ts';
-import { runReplica, runWorkload } from './workload.ts';
+import { installReadyHook, runReplica, runWorkload } from './workload.ts';
 import { runningWeaver } from './world/host.ts';
 import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
 
@@ -71,7 +71,10 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   big: healthy,
   containers: withContainers(healthy),
   applications: healthyThen(({ peers }) => {
-    for (const machine of peers.slice(0, 3)) runReplica(machine);
+    for (const machine of peers.slice(0, 3)) {
+      runReplica(machine);
+      installReadyHook(machine);
+    }
   }),
   // One peer has lost weave's firewall rules, and two others lose large packets between them.
   'cut-off': withContainers(

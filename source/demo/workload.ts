@@ -1,3 +1,4 @@
+import { HOOKS_FOLDER, hookPath } from '../host/hooks.ts';
 import type { Machine } from './machine/machine.ts';
 import { Service } from './machine/service.ts';
 import { type ContainerSpec, runContainer } from './world/containers.ts';
@@ -33,6 +34,16 @@ export const runReplica = ({ world, host, services }: Machine): void => {
   const service = new Service(world, host, 'shop');
   services.push(service);
   service.start();
+};
+
+/** Gives a host the hook by which its replica says that it has caught up. A hook runs in its host's root folder. */
+export const installReadyHook = ({ files }: Machine): void => {
+  files.folder(HOOKS_FOLDER);
+  files.write(
+    hookPath('ready'),
+    '#!/bin/sh\n[ ! -e run/shop-behind ] || { echo catching up; exit 1; }\n',
+    0o755,
+  );
 };
 
 /** What a replica logs once it can't start. */

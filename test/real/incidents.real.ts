@@ -9,6 +9,7 @@ import { duplicateAddress } from './incidents/duplicate-address.ts';
 import { etcdLateFailure, etcdRestart, etcdStopped, etcdUnhealthy } from './incidents/etcd-quorum.ts';
 import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
+import { etcdHooks, haproxyHooks } from './incidents/hooks.ts';
 import { liveRestore } from './incidents/live-restore.ts';
 import { lostConsole } from './incidents/lost-console.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
@@ -36,6 +37,8 @@ const incidents = {
   'etcd-unhealthy': etcdUnhealthy,
   'etcd-stopped': etcdStopped,
   'etcd-late-failure': etcdLateFailure,
+  'etcd-hooks': etcdHooks,
+  'haproxy-hooks': haproxyHooks,
   'live-restore': liveRestore,
   'lost-expose': lostExpose,
   'connection-limit': connectionLimit,

@@ -1,5 +1,5 @@
 import { groupsBy } from '../../base/majority.ts';
-import type { Message } from '../../base/text/message.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import { affectedBy } from '../affected/affected.ts';
 import { summarizeAffected } from '../affected/describe.ts';
 import { describeApplications } from '../applications/plan.ts';
@@ -7,6 +7,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks } from '../engine/tasks.ts';
+import { listPlannedHooks } from '../hooks/describe.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { describeDuration, describeLoss, outagesOf } from './risks.ts';
@@ -39,11 +40,16 @@ const whoIsAffected: Expectation = (run, _, whereAll) => {
 const applications: Expectation = ({ procedure: { steps, initialState, hosts } }, context) =>
   describeApplications(steps(initialState), hostAddresses(hosts), context);
 
+const hooks: Expectation = ({ procedure: { steps, initialState } }, context) => {
+  const list = listPlannedHooks(steps(initialState), context);
+  return list === null ? [] : [msg`These hooks run as root: ${list}.`];
+};
+
 const observers: Expectation = ({ procedure: { steps, initialState, leftOutObservers = [] } }) =>
   describeLeftOutObservers(steps(initialState), leftOutObservers);
 
 /** The subjects, in the order of their lines. */
-const EXPECTATIONS: readonly Expectation[] = [passingOutages, whoIsAffected, applications, observers];
+const EXPECTATIONS: readonly Expectation[] = [passingOutages, whoIsAffected, applications, hooks, observers];
 
 /** Returns the lines of a plan that say what to expect. `whereAll` names the place of the lists that they cut short. */
 export function expectedLines(run: Run, whereAll = 'The JSON of the plan'): readonly Message[] {

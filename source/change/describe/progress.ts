@@ -123,6 +123,7 @@ export const runningPanel = (
   // A pause takes effect after the current host if the hosts are handled one by one, otherwise after the whole step.
   const pausePoint =
     hostMarks.length > 0 && !haveLaterStepsBegun && step.on !== null ? hostName(run, step.on) : 'this step';
+  const note = run.context && commandOf(step)?.whileRunning?.(run.context);
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',
@@ -132,6 +133,7 @@ export const runningPanel = (
       '',
       ...(hosts.length > 0 ? [indentedLine(hosts.join('   ')), ''] : []),
       ...progressLines(run.phases[run.at]),
+      ...(note ? [indentedLine(note), ''] : []),
       run.pausing ? `Pauses after ${isJob ? 'the start' : pausePoint}.` : 'No action needed.',
     ],
     run.pausing ? [] : [panelAction('pause', `pause after ${pausePoint}`)],
@@ -284,6 +286,7 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Dra
       run.sent.has(earlier.id) &&
       stepHosts(earlier).some((id) => stepHosts(step).includes(id)),
   );
+  const [waivable] = phase.waivable ?? [];
   const hasRunBefore = earlierOnHost !== undefined || run.sent.has(step.id);
   const noEffectText = hasRunBefore ? 'this command changed nothing' : 'nothing was changed';
   const effect = phase.changed === 'no' ? noEffectText : 'something may have changed';
@@ -302,8 +305,9 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Dra
     [
       panelAction('check', 'check again, then ask', 'check again'),
       ...rollbackAction(run, step),
-      ...logAction(run, step),
-      ...skipAction(run, step),
+      ...(waivable
+        ? [panelAction('waive', `go on without ${waivable.name}`, 'go on without')]
+        : [...logAction(run, step), ...skipAction(run, step)]),
       leaveAction(run),
     ],
   );

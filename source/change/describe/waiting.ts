@@ -2,10 +2,9 @@ import { formatDuration, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { AwaitedApplication } from '../checks/check.ts';
-import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
+import { waivableResults } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { waitingResults } from '../engine/waiting.ts';
 import { type Step, stopsWeave } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
@@ -27,7 +26,7 @@ const USUAL_WAIT: Millis = 300_000;
 
 /** Returns what the current step waits for, the failed ones first, and then those that will take longest. */
 const currentResults = (run: Run) =>
-  waitingResults(currentUnresolvedChecks(run)).toSorted(
+  waivableResults(run).toSorted(
     (a, b) =>
       Number(b.awaited.hasFailed) - Number(a.awaited.hasFailed) ||
       (b.awaited.dueAt ?? 0) - (a.awaited.dueAt ?? 0),
@@ -65,6 +64,14 @@ function describeDueChecks(run: Run, awaited: readonly AwaitedApplication[]): Me
   const rest = awaited.length > MAX_SHOWN ? `, and ${awaited.length - MAX_SHOWN} more` : '';
   return msg`The next health check is due for ${joinMessages(named, ', ')}${rest}.`;
 }
+
+function countAwaited(awaited: readonly AwaitedApplication[]): string {
+  const kinds = Map.groupBy(awaited, ({ isHook }) => (isHook ? 'hook' : 'application'));
+  return [...kinds].map(([noun, same]) => plural(same.length, noun)).join(' and ');
+}
+
+const failureTitle = ({ isHook }: AwaitedApplication): string =>
+  isHook ? "a hook can't run" : 'an application has failed';
 
 const hasStopsLeft = (run: Run): boolean => allSteps(run).slice(run.at).some(stopsWeave);
 
@@ -107,11 +114,14 @@ export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel |
   const isAfterStart = step.action.kind === 'check-only';
   return panel(
     needsLook ? 'warning' : 'busy',
-    hasFailed ? ['waiting', 'an application has failed'] : 'waiting',
+    hasFailed ? ['waiting', failureTitle(first.awaited)] : 'waiting',
     [
-      line(`${isAfterStart ? 'Weave is back. ' : ''}Waiting for ${plural(results.length, 'application')}.`, {
-        right: formatClock(waited),
-      }),
+      line(
+        `${isAfterStart ? 'Weave is back. ' : ''}Waiting for ${countAwaited(results.map(({ awaited }) => awaited))}.`,
+        {
+          right: formatClock(waited),
+        },
+      ),
       '',
       ...rows,
       '',
@@ -136,8 +146,14 @@ export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel |
 export function describeWaiving(run: Run, awaited: readonly AwaitedApplication[]): readonly Message[] {
   const names = awaited.slice(0, MAX_SHOWN).map(({ name, host }) => msg`${name} on ${hostRef(host)}`);
   const rest = awaited.length > MAX_SHOWN ? ` and ${awaited.length - MAX_SHOWN} more` : '';
+  const question = msg`Go on without ${joinMessages(names, ', ')}${rest}?`;
+  if (awaited.every(({ isHook }) => isHook))
+    return [
+      question,
+      'It then no longer runs there in this change, and no longer protects your service. The log keeps your decision.',
+    ];
   return [
-    msg`Go on without ${joinMessages(names, ', ')}${rest}?`,
+    question,
     ...(hasStopsLeft(run)
       ? ['The next peer may have the last working replica, and its turn would take that down.']
       : []),

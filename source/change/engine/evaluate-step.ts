@@ -1,3 +1,4 @@
+import { upperFirst } from '../../base/text/formatting.ts';
 import { allHostRefs, hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Secret } from '../../base/text/secret.ts';
@@ -7,6 +8,7 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { type Command, isSameCommand, type Outcome, succeeded } from '../../remote/command.ts';
 import {
+  block,
   type CheckContext,
   type CheckRecord,
   isBlocking,
@@ -141,6 +143,16 @@ export const currentUnresolvedChecks = (run: Run): readonly CheckRecord[] => {
   return step !== undefined && phase?.phase === 'blocked' ? unresolvedChecks(run, step, phase.checks) : [];
 };
 
+/** Returns what a person may go on without: what the current step waits for, or what has made it fail. */
+export function waivableResults(run: Run): ReturnType<typeof waitingResults> {
+  const phase = run.phases[run.at];
+  if (phase?.phase !== 'failed') return waitingResults(currentUnresolvedChecks(run));
+  return (phase.waivable ?? []).map((awaited) => ({
+    ...block(msg`${upperFirst(awaited.name)} on ${hostRef(awaited.host)} has failed.`),
+    awaited,
+  }));
+}
+
 const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
   a.length === b.length &&
   a.every(
@@ -196,6 +208,7 @@ export const executeStep = (
   const next = { ...run, saved, phases, lastNumber: attempt };
   const { commands, jobCommands } = withRestOfJob(next, saving);
   const [first = { on, command }, ...others] = commands;
+  const preparations = (run.context && commandOf(step)?.preparations?.(run.context)) ?? [];
   return withEffects(next, {
     kind: 'run',
     step: step.id,
@@ -204,6 +217,7 @@ export const executeStep = (
     ...(alongside && { alongside: others }),
     ...(batch.length > 0 && { batch }),
     ...(jobCommands && { jobCommands }),
+    ...(preparations.length > 0 && { preparations }),
     confirmed,
   });
 };

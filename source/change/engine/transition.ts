@@ -16,12 +16,12 @@ import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
 import {
-  currentUnresolvedChecks,
   evaluateStep,
   executeStep,
   leaveOutStep,
   skipStep,
   stepCheckKey,
+  waivableResults,
 } from './evaluate-step.ts';
 import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
@@ -41,7 +41,7 @@ import { stepsSkippedTogether } from './step-groups.ts';
 import { maxContextAge, maxReadingAge, readHostsEffect, renewReadingsEffects } from './step-readings.ts';
 import { canGiveUp } from './stop-rules.ts';
 import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
-import { isSameApplication, waitingResults, withObservations } from './waiting.ts';
+import { isSameApplication, withObservations } from './waiting.ts';
 
 // The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,
 // with the current step. The check context holds the latest readings of the hosts.
@@ -206,7 +206,7 @@ const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], n
 
 /** Records the decision to go on without some applications. The next turn is then confirmed by itself. */
 const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, now: Millis): RunUpdate => {
-  const results = waitingResults(currentUnresolvedChecks(before)).filter(({ awaited }) =>
+  const results = waivableResults(before).filter(({ awaited }) =>
     applications.some((chosen) => isSameApplication(chosen, awaited)),
   );
   if (results.length === 0 || before.lock.kind !== 'held') return ignoreEvent(before);
@@ -226,6 +226,10 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
     reason: render(reason),
     parts: entryParts({ reason }),
   } as const;
+  if (run.phases[run.at]?.phase === 'failed') {
+    const [entered, effects] = enterStep(run, now);
+    return withEffects(entered, journalEffect(entry), ...effects);
+  }
   const rebuilt = currentStep(run) ?? step;
   const [after, effects] = logAndRecheck(run, rebuilt, entry, now);
   const isStillAtStep = after.ended === null && after.at === run.at;

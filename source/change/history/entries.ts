@@ -25,6 +25,7 @@ import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
 import { currentTask, taskOfStep } from '../engine/tasks.ts';
+import { describeDebts } from '../hooks/debt.ts';
 import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
@@ -62,7 +63,8 @@ export const remainingProblems = (run: Run) => {
     untested = [],
     undoneEdits = [],
   } = endState.read(run.saved);
-  const lines = [...trafficFaults, ...undoneEdits, ...untested, ...lostContainers];
+  const debts = describeDebts(run).flatMap((text) => loggedText(run, text)?.split('\n') ?? []);
+  const lines = [...trafficFaults, ...undoneEdits, ...untested, ...lostContainers, ...debts];
   const lost = leftOutSubjects(run);
   if (lost.length > 0) {
     const text = render(msg`${hostsWithVerb(lost, 'has', 'have')} stopped answering during the change.`);
@@ -70,7 +72,7 @@ export const remainingProblems = (run: Run) => {
   }
   if (trafficFaults.length > 0) return { kind: 'traffic', lines } as const;
   if (undoneEdits.length > 0) return { kind: 'undone', lines } as const;
-  if (lostContainers.length > 0) return { kind: 'containers', lines } as const;
+  if (lostContainers.length + debts.length > 0) return { kind: 'containers', lines } as const;
   return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
 };
 
@@ -86,6 +88,8 @@ const describeUnrestored = (run: Run): Message | undefined => {
       describeMissingApplications({ ...context, saved }, id, resetHostsOf(allSteps(run).slice(0, run.at))),
     ),
     ...(run.isGivenUp && host ? describeLostAdditions(context, host) : []),
+    // A change that is given up has them among its next steps.
+    ...(run.isGivenUp ? [] : describeDebts(run)),
   ];
   return lines.length > 0 ? joinMessages(lines) : undefined;
 };

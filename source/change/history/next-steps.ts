@@ -3,6 +3,7 @@ import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
+import { describeDebts } from '../hooks/debt.ts';
 import { isChangeKind } from '../procedures/index.ts';
 import { changeState } from '../saved-state.ts';
 import {
@@ -62,5 +63,5 @@ export function describeNextSteps(run: Run, isGivenUp = run.isGivenUp === true):
   if (!isGivenUp) return removals;
   const wayBack = wayBackOf(run);
   const back = wayBack ? [msg`To go back instead: ${commandOfChange(wayBack)}.`] : [];
-  return [...removals, describeFinishing(view, change, isLostIn(run)), ...back];
+  return [...describeDebts(run), ...removals, describeFinishing(view, change, isLostIn(run)), ...back];
 }

@@ -1,9 +1,9 @@
-import { restoresUnits } from '../applications/stopped-units.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { afterStartCommand } from '../../remote/hooks.ts';
+import { restoresUnits } from '../applications/stopped-units.ts';
 import { type Check, type CheckContext, checkOn, inconclusive } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
@@ -52,14 +52,21 @@ const failureOn =
     return msg`${joinMessages(failures.slice(0, 3))} Until it passes, the host may be out of service, and no other peer is touched.`;
   };
 
-function afterStartStep(start: Step, hosts: readonly HostConfig[], saved: SavedState, change: HookedChange): Step {
+function afterStartStep(
+  start: Step,
+  hosts: readonly HostConfig[],
+  saved: SavedState,
+  change: HookedChange,
+): Step {
   const ids = hostAddresses(hosts);
   const occasion = { ...change, turn: stepHosts(start) };
   const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
   const hasFailed = (id: HostAddress, context: CheckContext) => Boolean(hooksOn(context, id)?.debt?.failure);
   // Whoever tries again has been told of a unit that is down.
   const command = (host: HostConfig, context: CheckContext) =>
-    afterStartCommand(host, occasion, { awaitsUnits: restoresUnits(saved, host.address) && !hasFailed(host.address, context) });
+    afterStartCommand(host, occasion, {
+      awaitsUnits: restoresUnits(saved, host.address) && !hasFailed(host.address, context),
+    });
   const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
   const { on, group, undo } = start;
   return step({
@@ -89,7 +96,8 @@ function afterStartStep(start: Step, hosts: readonly HostConfig[], saved: SavedS
       ...(on === null
         ? parallelAction(hosts, command, { retry: { isDone: isPaid, title: titleFor } })
         : commandAction((context) => command(requireHost(hosts, on), context))),
-      inJob: (id) => afterStartCommand(requireHost(hosts, id), occasion, { awaitsUnits: restoresUnits(saved, id) }),
+      inJob: (id) =>
+        afterStartCommand(requireHost(hosts, id), occasion, { awaitsUnits: restoresUnits(saved, id) }),
       alsoConfirmed: (context) => ids.map((id) => findHook(context, id, 'after-start')?.digest),
     },
     postconditions: [nothingIsOwed(ids)],

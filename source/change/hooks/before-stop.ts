@@ -89,7 +89,10 @@ export function announcingDrain(
       unchanged: [...(action.unchanged ?? []), EXIT_NOT_DRAINED],
       alsoConfirmed: (context) => ids.map((id) => confirmedHooks(context, id)),
       refusal: refusalByHook,
-      whileRunning: `The hook before-stop runs first. Each hook may take up to ${TIME_LIMIT}.`,
+      whileRunning: (context) =>
+        ids.some((id) => confirmedHooks(context, id).beforeStop && isShown(context, id))
+          ? `The hook before-stop runs first. Each hook may take up to ${TIME_LIMIT}.`
+          : null,
     },
   };
 }

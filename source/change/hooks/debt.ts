@@ -4,6 +4,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { debtFile } from '../../remote/hooks.ts';
 import { typedPath } from '../../remote/typed-line.ts';
 import type { CheckContext } from '../checks/check.ts';
+import type { Run } from '../engine/run.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { hooksOn, plannedHosts } from './state.ts';
 
@@ -40,10 +41,10 @@ export function describeDebt(context: CheckContext, host: HostConfig): Message {
 }
 
 /** Says which hosts a change leaves with a debt. */
-export const describeDebts = (context: CheckContext, hosts: readonly HostConfig[]): readonly Message[] =>
-  hosts
-    .filter(
-      ({ address }) =>
-        plannedHosts(context.saved, 'after-start').includes(address) && mayOwe(context, address),
-    )
+export function describeDebts({ context: last, saved, procedure }: Run): readonly Message[] {
+  if (last === null) return [];
+  const context = { ...last, saved };
+  return procedure.hosts
+    .filter(({ address }) => plannedHosts(saved, 'after-start').includes(address) && mayOwe(context, address))
     .map((host) => describeDebt(context, host));
+}

@@ -67,7 +67,7 @@ export class HostFiles {
   /** Replaces the file, so a read-only one needs no root. The mode holds whatever the umask is. */
   write(hostPath: string, text: string, mode = 0o644): void {
     const path = this.path(hostPath);
-    mkdirSync(dirname(path), { recursive: true });
+    mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
     const draft = `${path}.draft`;
     writeFileSync(draft, text);
     chmodSync(draft, mode);

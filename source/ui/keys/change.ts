@@ -372,7 +372,7 @@ export const changeKeys: readonly KeyBinding[] = [
   stepKey('check', 'r', 'check again', ({ change }) => change.send({ kind: 'retry' })),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
   stepKey('without', 's', 'go on without a host that is down', goOnWithout),
-  stepKey('waive', 's', 'go on without an application', waive),
+  stepKey('waive', 's', 'go on without an application or a hook', waive),
   stepKey('skip', 's', 'skip an optional step', skip),
   stepKey('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ({ change }) =>
     change.send({ kind: 'pause' }),

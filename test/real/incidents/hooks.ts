@@ -34,8 +34,12 @@ export const etcdHooks: Incident = {
     await etcd.waitUntilServing();
     await installExample(site, 'etcd', ['ready', 'before-stop']);
     const withHooks = await etcd.longestPause(() => restartAll(site));
-    site.operator.note(`the longest pause was ${without.toFixed(1)} s without hooks, and ${withHooks.toFixed(1)} s with them`);
-    const outputs = site.operator.journal().flatMap((entry) => (entry.kind === 'outcome' ? entry.output : []));
+    site.operator.note(
+      `the longest pause was ${without.toFixed(1)} s without hooks, and ${withHooks.toFixed(1)} s with them`,
+    );
+    const outputs = site.operator
+      .journal()
+      .flatMap((entry) => (entry.kind === 'outcome' ? entry.output : []));
     expect(outputs.join('\n')).toContain('Leadership transferred');
     await etcd.waitUntilServing();
     await etcd.expectNoWriteLost();

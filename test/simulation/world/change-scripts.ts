@@ -6,6 +6,7 @@ import type { REASONS } from '../../../source/host/reasons.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { restoreUnits } from './application-scripts.ts';
 import { modeOf, rewrite } from './files.ts';
+import { hookScripts } from './hook-scripts.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
 import { upgradeScripts } from './upgrade-scripts.ts';
 
@@ -68,6 +69,7 @@ const reset = async (machine: Machine, args: readonly string[]) => {
 /** What the scripts of `source/remote` do to a host, by the name of their command. */
 export const changeScripts: Readonly<Record<string, Script>> = {
   ...upgradeScripts,
+  ...hookScripts,
   'write-environment': (machine, [path, id, mode, ...marks], input) => {
     const ended = swapFile(machine, [path, id, mode], input);
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;

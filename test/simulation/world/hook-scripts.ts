@@ -33,7 +33,8 @@ async function runHook(machine: Machine, name: HookName): Promise<Result> {
   const { files, host } = machine;
   const begins = reason(`hook-begins ${name}`);
   if (modeOf(files, hookPath(name)) !== '755') return result(1, begins + reason('hook-unfit'));
-  const argumentOf = (word: string) => new RegExp(`^${word} (.*)`, 'm').exec(files.read(hookPath(name)) ?? '')?.[1];
+  const argumentOf = (word: string) =>
+    new RegExp(`^${word} (.*)`, 'm').exec(files.read(hookPath(name)) ?? '')?.[1];
   const [seconds, text, code = '0'] = ['sleep', 'echo', 'exit'].map(argumentOf);
   const call: HookCall = { name, weaveRuns: runningWeaver(host) !== null };
   const { bootId } = host;
@@ -67,10 +68,15 @@ async function drain(machine: Machine, args: readonly string[]): Promise<Result>
   return ended.code === 1 ? result(78, ended.stdout + (await putBack(machine, args)).stdout) : ended;
 }
 
-const waitingMark = ({ host }: Machine, args: readonly string[]) => `${changeIn(args)} waiting ${host.bootId} `;
+const waitingMark = ({ host }: Machine, args: readonly string[]) =>
+  `${changeIn(args)} waiting ${host.bootId} `;
 
 /** Models `around.sh`, with `inner` for the script that it runs. */
-export async function runAround(machine: Machine, args: readonly string[], inner: () => Promise<Result> | Result) {
+export async function runAround(
+  machine: Machine,
+  args: readonly string[],
+  inner: () => Promise<Result> | Result,
+) {
   const { files, world } = machine;
   let drained = result(0);
   if (args[4] === '-') owe(machine, args);
@@ -108,17 +114,23 @@ export const hookScripts: Readonly<Record<string, Script>> = {
   },
 };
 
-/** Returns the lines that `probe/hooks.sh` and `probe/ready.sh` print, without their `= `. */
-export async function hookFields(machine: Machine, runsReady: boolean): Promise<readonly string[]> {
+/** Returns the lines that `probe/hooks.sh` prints, without their `= `. */
+export function hookFields(machine: Machine): readonly string[] {
   const { files } = machine;
   const names = HOOK_NAMES.filter((name) => files.has(hookPath(name)));
-  const ready = runsReady && runningWeaver(machine.host) ? (await runHook(machine, 'ready')).stdout : '';
   return [
     ...files.list(HOOKS_FOLDER).map((file) => `hook-folder-entry ${file}`),
     ...names.map((name) => `hook ${name} ${digestOf(machine, name)}`),
-    ...names.filter((name) => modeOf(files, hookPath(name)) !== '755').map((name) => `hook-flaw ${name} not-executable`),
+    ...names
+      .filter((name) => modeOf(files, hookPath(name)) !== '755')
+      .map((name) => `hook-flaw ${name} not-executable`),
     ...linesOf(files.read(OWED)).map((line) => `hook-owed ${line}`),
     ...linesOf(files.read(DRAINED)).map((line) => `hook-drained ${line}`),
-    ...linesOf(ready).map((line) => `ready ${line}`),
   ];
 }
+
+/** The same for `probe/ready.sh`. */
+export const readyFields = async (machine: Machine): Promise<readonly string[]> =>
+  runningWeaver(machine.host)
+    ? linesOf((await runHook(machine, 'ready')).stdout).map((line) => `ready ${line}`)
+    : [];

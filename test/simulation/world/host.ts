@@ -14,6 +14,7 @@ import { LockPeer } from '../../support/lock/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
 import { keepList } from './application-scripts.ts';
 import { Gate } from './gate.ts';
+import { hookState } from './hook-scripts.ts';
 import { hostScript } from './host-script.ts';
 import { type Call, callsOfJob, runCall, runJob } from './job-script.ts';
 import { linkLog } from './link-log.ts';
@@ -72,6 +73,7 @@ export class Host {
     this.id = machine.host.id;
     this.address = machine.host.address;
     this.aliases = aliases;
+    hookState(machine).lease = () => this.lock.lease?.token;
     this.managedFile = this.environmentFile;
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());

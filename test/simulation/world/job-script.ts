@@ -3,6 +3,7 @@ import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { EXIT_JOB_NOT_BEGUN, JOB_WORD } from '../../../source/remote/job.ts';
 import { keepUnits } from './application-scripts.ts';
 import { changeScripts } from './change-scripts.ts';
+import { runAround } from './hook-scripts.ts';
 import { linesOf } from './programs.ts';
 
 /** A command as its script gets it. */
@@ -27,7 +28,13 @@ export const callsOfJob = ({ args, input }: Call) => {
 export const withoutKeeping = (call: Call): Call =>
   call.args[1] === call.name ? { name: call.name, args: call.args.slice(3), input: '' } : call;
 
-export const runCall = (machine: Machine, call: Call) => {
+/** Returns the command that `hooks/around.sh` runs, or else the call itself. */
+export const withoutHooks = (call: Call): Call =>
+  ['stays', 'leaves'].includes(call.args[6] ?? '') ? { ...call, args: call.args.slice(9) } : call;
+
+export const runCall = (machine: Machine, call: Call): Promise<Result> | Result => {
+  const inner = withoutHooks(call);
+  if (inner !== call) return runAround(machine, call.args, () => runCall(machine, inner));
   const { name, args, input } = withoutKeeping(call);
   if (args !== call.args) keepUnits(machine, call.args[0] ?? '', call.input);
   const script = changeScripts[name];

@@ -23,15 +23,21 @@ function openHost(beforeStop = '', afterStart = '') {
   });
   onTestFinished(remove);
   const root = realpathSync(folder);
-  const peer = { ...inventoryPeer({ stateDir: root, runtimeDir: `${root}/lease` }), layout: { root } } as HostConfig;
+  const peer = {
+    ...inventoryPeer({ stateDir: root, runtimeDir: `${root}/lease` }),
+    layout: { root },
+  } as HostConfig;
   const env = { PATH: `${root}/bin:${process.env.PATH}`, LEAKED: 'yes' };
-  const shell = (line: string, input = '') => spawnSync('sh', ['-c', line], { cwd: root, env, input, encoding: 'utf8' });
-  const read = (name: string) => (existsSync(`${root}/${name}`) ? readFileSync(`${root}/${name}`, 'utf8').trim() : null);
+  const shell = (line: string, input = '') =>
+    spawnSync('sh', ['-c', line], { cwd: root, env, input, encoding: 'utf8' });
+  const read = (name: string) =>
+    existsSync(`${root}/${name}`) ? readFileSync(`${root}/${name}`, 'utf8').trim() : null;
   write(hookPath('before-stop'), `#!/bin/sh\nprintf 'drain ' >>calls\n${beforeStop}\n`, 0o755);
   write(hookPath('after-start'), `#!/bin/sh\nprintf 'back ' >>calls\n${afterStart}\n`, 0o755);
   shell('chmod -R go-w etc');
   const facts = () => {
-    const { stdout } = shell(`cd '${process.cwd()}/source/remote/scripts'; . ./probe/common.sh; . ./probe/hooks.sh
+    const { stdout } =
+      shell(`cd '${process.cwd()}/source/remote/scripts'; . ./probe/common.sh; . ./probe/hooks.sh
       root='${root}' state_dir='${root}'; emit_hooks`);
     return readHookFacts(new ProbeFields(stdout.split('\n')));
   };
@@ -42,7 +48,13 @@ function openHost(beforeStop = '', afterStart = '') {
     return { status, runs: parseHookRuns(stdout.split('\n')) };
   };
   const stop = (script = '', fate: 'stays' | 'leaves' = 'stays') =>
-    withHooksAround(peer, occasion, hooks, fate, changes('stop', `cat >>calls; ${script}`, [], 1_000, { input: new Secret('stop ') }));
+    withHooksAround(
+      peer,
+      occasion,
+      hooks,
+      fate,
+      changes('stop', `cat >>calls; ${script}`, [], 1_000, { input: new Secret('stop ') }),
+    );
   return { root, peer, hooks, shell, read, write, facts, run, stop };
 }
 
@@ -51,7 +63,13 @@ describe('a stop between hooks', () => {
     ['owes after-start before the drain begins', 'test -f after-start-owed', '', '', [0, 'drain stop', true]],
     ['puts the host back after a failed drain', 'exit 3', '', '', [78, 'drain back', false]],
     ['keeps the debt if that fails, too', 'exit 3', 'exit 1', '', [78, 'drain back', true]],
-    ['puts the host back if the stop has left weave alone', '', '', 'exit 78', [78, 'drain stop back', false]],
+    [
+      'puts the host back if the stop has left weave alone',
+      '',
+      '',
+      'exit 78',
+      [78, 'drain stop back', false],
+    ],
     ['keeps the debt after a failed stop', '', '', 'exit 1', [1, 'drain stop', true]],
     ['keeps the input of the stop from the hook', 'cat', '', '', [0, 'drain stop', true]],
   ])('%s', (_, beforeStop, afterStart, script, expected) => {
@@ -75,7 +93,9 @@ describe('a hook', () => {
   it('gets only the documented variables', () => {
     const { run, stop, read, peer } = openHost('env >variables');
     run(stop());
-    const variables = read('variables')?.split('\n').filter((line) => !/^(?:PATH|HOME|PWD|SHLVL|_)=/.test(line));
+    const variables = read('variables')
+      ?.split('\n')
+      .filter((line) => !/^(?:PATH|HOME|PWD|SHLVL|_)=/.test(line));
     expect(variables?.toSorted()).toEqual([
       'WEAVE_CONSOLE_CHANGE=r1',
       'WEAVE_CONSOLE_HOOK=before-stop',
@@ -89,21 +109,35 @@ describe('a hook', () => {
     ['its last lines', 'seq 100000', ['99996', '99997', '99998', '99999', '100000']],
     ['errors, and a line without an end', "printf 'catching up' >&2", ['catching up']],
     ['no secret', 'echo login failed for xK9fq2Lm', ['login failed for (removed)']],
-    ['a result of its own making as mere text', 'echo weave-console-reason hook-failed 0', ['weave-console-reason hook-failed 0']],
+    [
+      'a result of its own making as mere text',
+      'echo weave-console-reason hook-failed 0',
+      ['weave-console-reason hook-failed 0'],
+    ],
   ])('shows %s', (_, script, lastLines) => {
     const { run, stop } = openHost(`${script}; exit 3`);
-    expect(run(stop()).runs[0]).toEqual({ name: 'before-stop', hasPassed: false, ending: 'It ended with exit code 3.', lastLines });
+    expect(run(stop()).runs[0]).toEqual({
+      name: 'before-stop',
+      hasPassed: false,
+      ending: 'It ended with exit code 3.',
+      lastLines,
+    });
   });
 
   it('is killed at its time limit', () => {
     const { run, stop, read } = openHost("trap '' TERM; sleep 600");
     const { runs } = run({ ...stop(), args: stop().args.with(3, '2') });
-    expect([runs[0]?.ending, read('calls')]).toEqual(['It was killed at its time limit of 2 seconds.', 'drain back']);
+    expect([runs[0]?.ending, read('calls')]).toEqual([
+      'It was killed at its time limit of 2 seconds.',
+      'drain back',
+    ]);
   });
 
   it('may leave a child, which holds neither the output nor the flock', () => {
     const { shell, stop, read } = openHost('sleep 600 & echo $! >child');
-    const { status } = shell(`(flock 8; ${commandLine(stop(), { sudo: false })}) 8>lock.running && flock -n lock.running true`);
+    const { status } = shell(
+      `(flock 8; ${commandLine(stop(), { sudo: false })}) 8>lock.running && flock -n lock.running true`,
+    );
     expect([status, process.kill(Number(read('child')), 'SIGKILL')]).toEqual([0, true]);
   });
 });
@@ -174,7 +208,11 @@ describe('a drain ahead of the stop', () => {
   const openDrained = async () => {
     const host = openHost();
     const { folder } = leasePaths(host.peer.runtimeDir);
-    const lease = spawn('sh', ['-c', 'mkdir -p "$0"; exec 9>"$0/lock"; echo token >&9; flock 9; echo; exec cat', folder]);
+    const lease = spawn('sh', [
+      '-c',
+      'mkdir -p "$0"; exec 9>"$0/lock"; echo token >&9; flock 9; echo; exec cat',
+      folder,
+    ]);
     onTestFinished(() => void lease.kill());
     await once(lease.stdout, 'data');
     expect(host.run(drainCommand(host.peer, occasion, host.hooks)).status).toBe(0);
@@ -189,6 +227,8 @@ describe('a drain ahead of the stop', () => {
   it('is taken back by the host when the lease ends', async () => {
     const { lease, read } = await openDrained();
     lease.kill();
-    await expect.poll(() => [read('calls'), read('after-start-owed')], { timeout: 30_000 }).toEqual(['drain back', null]);
+    await expect
+      .poll(() => [read('calls'), read('after-start-owed')], { timeout: 30_000 })
+      .toEqual(['drain back', null]);
   });
 });

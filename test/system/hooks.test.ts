@@ -1,0 +1,201 @@
+import { describe, expect, it } from 'vitest';
+import { describeChange } from '../../source/change/describe/describe.ts';
+import { changePage } from '../../source/change/describe/record.ts';
+import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
+import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
+import { currentOutages } from '../../source/change/outages/run-outages.ts';
+import type { ScenarioName } from '../../source/demo/scenario-names.ts';
+import { HOOK_NAMES, hookPath } from '../../source/host/hooks.ts';
+import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
+import { hookState, installHook } from '../simulation/world/hook-scripts.ts';
+import { addresses, begin, changeTest } from '../support/change/change-test.ts';
+import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
+import { memoryTest } from '../support/change/memory-test.ts';
+
+const [h1 = '', h2 = '', h3 = '', h4 = ''] = addresses(4);
+const careless = { expects: ['*'], confirmsGroups: true };
+const TURN = 'ready before-stop after-start ready';
+
+describe('in simulated time', () => {
+  const { openSite, openConsole, drive, confirm, asked, eventually } = memoryTest();
+  const open = async (scenario: ScenarioName = 'healthy', peers = 3) => {
+    const site = await openSite({ scenario, peers });
+    const machine = (id: string) => site.demo.testbed.machine(id);
+    for (const peer of site.demo.testbed.peers) for (const name of HOOK_NAMES) installHook(peer, name);
+    const calls = (id: string) =>
+      hookState(machine(id))
+        .calls.map(({ name, weaveRuns }) => (weaveRuns ? name : `${name}(weave is down)`))
+        .filter((name, at, all) => name !== 'ready' || name !== all[at - 1])
+        .join(' ');
+    const install = (id: string, name: string, ...lines: string[]) =>
+      installHook(machine(id), name, ...lines);
+    return { site, machine, calls, install };
+  };
+  const start = (kind: ChangeRequest['kind'], target: string | null = null, args = {}, who = 'anna') =>
+    begin(openConsole(who), { kind, target, reason: '', args });
+  const screenOf = (change: ActiveChange) => {
+    const { run, steps, now, log } = change.snapshot();
+    const { title, lines, actions } = describeChange(run, steps, now, { log });
+    return [title, ...lines.map(({ text }) => text), actions.map(({ action }) => action).join()].join('\n');
+  };
+  const untilShown = (change: ActiveChange, text: RegExp) =>
+    eventually(() => expect(screenOf(change)).toMatch(text));
+  const recordOf = (change: ActiveChange) =>
+    changePage(buildChangeRecord(change.snapshot().log) as ChangeRecord).join('\n');
+  const waive = (change: ActiveChange) =>
+    change.send({ kind: 'waive', applications: applicationsInTheWay(change.snapshot().run) });
+  /** Drives a change until a step fails. */
+  const untilFailed = (change: ActiveChange) => expect(drive(change, careless)).rejects.toThrow('It failed.');
+
+  it.each([
+    ['restart-peer', h2, {}, TURN],
+    ['restart-together', null, {}, TURN],
+    ['set', null, { settings: ['WEAVE_DEBUG=1'] }, TURN],
+    ['remove-peer', h2, {}, 'ready before-stop ready'],
+  ] as const)(
+    '%s runs them in order, and a slow drain is no outage',
+    async (kind, target, args, expected) => {
+      const { calls, install } = await open();
+      install('h2', 'before-stop', 'sleep 100');
+      const change = await start(kind, target, args);
+      await drive(change, careless);
+      expect([screenOf(change).split('\n')[0], calls('h2')]).toEqual(['done', expected]);
+      for (const { seconds } of currentOutages(change.snapshot().run)) expect(seconds).toBeLessThan(15);
+      expect(recordOf(change)).toMatch(/The hook before-stop:\s.*It has passed/);
+    },
+  );
+
+  it('names each hook in the question, and "all the rest" waits for ready but covers no changed hook', async () => {
+    const { install, calls } = await open();
+    const change = await start('restart-all');
+    await asked(change, `stop:${h1}`);
+    expect(screenOf(change)).toMatch(
+      /before-stop && systemctl stop.*ready must pass on h1 h2 h3.*10 min.*hooks\/after-start/s,
+    );
+    await confirm(change, `stop:${h1}`);
+    await confirm(change, `stop:${h2}`, { rest: true });
+    await eventually(() => expect(calls('h2')).toContain('before-stop'));
+    install('h1', 'ready', 'echo catching up', 'exit 1');
+    await untilShown(change, /^waiting.*1 hook.*ready on h1 has not passed.*catching up/s);
+    install('h3', 'before-stop', 'echo new');
+    install('h1', 'ready');
+    await asked(change, `stop:${h3}`);
+    expect(calls('h3')).toBe('ready');
+  });
+
+  it('runs ready again after the answer, and goes on without it only by a decision', async () => {
+    const { site, install } = await open();
+    const change = await start('restart-peer', h2);
+    await asked(change, 'stop');
+    install('h3', 'ready', 'exit 1');
+    await confirm(change, 'stop');
+    await untilShown(change, /^waiting/);
+    expect(site.done).toEqual([]);
+    waive(change);
+    await drive(change, careless);
+    expect(recordOf(change)).toMatch(/ready on h3 has not passed.*decided to go on/s);
+  });
+
+  it.each([
+    ['restart-peer', h2, 'ready'],
+    ['remove-peer', h2, 'ready'],
+    ['restart-together', null, 'ready before-stop after-start'],
+  ] as const)(
+    'a failed before-stop leaves weave and its unit alone in %s',
+    async (kind, target, onOthers) => {
+      const { site, install, calls } = await open();
+      install('h2', 'before-stop', 'sleep 20', 'echo no leader', 'exit 3');
+      const change = await start(kind, target);
+      await untilFailed(change);
+      expect(screenOf(change)).toMatch(/exit code 3.*no leader.*has put .* back.*check,waive/s);
+      expect([site.done, calls('h2'), calls('h1')]).toEqual([[], 'ready before-stop after-start', onOthers]);
+      waive(change);
+      expect((await drive(change, careless)).how).toBe('finished');
+      expect(calls('h2').match(/before-stop/g)).toHaveLength(1);
+      expect(recordOf(change)).toMatch(/before-stop on h2 has failed. A person decided/);
+    },
+  );
+
+  it.each(['restart-all', 'restart-together'] as const)(
+    'a failed after-start ends %s until it passes',
+    async (kind) => {
+      const { install, calls } = await open();
+      install('h1', 'after-start', 'echo connection refused', 'exit 1');
+      const change = await start(kind);
+      await untilFailed(change);
+      expect(screenOf(change)).toMatch(/after-start on h1 has not passed.*connection refused/);
+      install('h1', 'after-start');
+      change.send({ kind: 'retry' });
+      await drive(change, careless);
+      expect([calls('h1'), calls('h2')]).toEqual(['ready before-stop after-start after-start ready', TURN]);
+    },
+  );
+
+  it('a skipped after-start is a problem at the end, and a warning before the next drain', async () => {
+    const { install } = await open();
+    install('h2', 'after-start', 'exit 1');
+    const change = await start('restart-peer', h2);
+    await untilFailed(change);
+    change.send({ kind: 'skip', reason: 'later' });
+    await drive(change, careless);
+    expect(screenOf(change)).toMatch(/^finished with problems.*h2 still owes/s);
+    await untilShown(await start('restart-peer', h3, {}, 'ben'), /warning.*h2 still owes/s);
+  });
+
+  it('the next start pays the debt of a change that was given up, and waits for no hook first', async () => {
+    const { install, calls, site } = await open();
+    const first = await start('restart-peer', h2, { maintenance: true });
+    await confirm(first, 'stop');
+    await asked(first, 'work');
+    // Earlier releases don't know this kind of change.
+    expect(site.hosts[0]?.lock.record).toContain('"procedure":"restart-peer.3"');
+    first.send({ kind: 'give-up' });
+    await first.ended;
+    expect(screenOf(first)).toMatch(/h2 still owes its hook after-start/);
+    install('h1', 'ready', 'exit 1');
+    await confirm(await start('restart-peer', h2, {}, 'ben'), 'start');
+    await eventually(() => expect(calls('h2')).toBe(TURN));
+  });
+
+  it('a heal starts the whole side before any after-start', async () => {
+    const { install, machine } = await open('seeded-apart', 5);
+    install('h4', 'after-start', 'exit 1');
+    await untilFailed(await start('heal-split'));
+    expect(machine('h5').host.weaver?.running).toBe(true);
+  });
+
+  it('warns of a hook that cannot run, and of one that came after the plan', async () => {
+    const { machine, install, calls } = await open();
+    machine('h2').files.write(hookPath('before-stop'), '');
+    const change = await start('restart-peer', h2);
+    await untilShown(change, /before-stop on h2 will not run: it is not executable.*chmod \+x/s);
+    await asked(change, 'stop');
+    install('h2', 'before-stop');
+    await untilShown(change, /plan of this change did not name.*before-stop/);
+    await drive(change, careless);
+    expect(calls('h2')).toBe('ready after-start ready');
+  });
+
+  it('says which hooks a new host lacks, and runs its after-start', async () => {
+    const { install, calls } = await open();
+    install('h4', 'after-start');
+    const change = await start('add-peer', h4);
+    await untilShown(change, /h4 lacks hooks of h1 h2 h3: ready, before-stop\./);
+    await drive(change, careless);
+    expect([calls('h4'), calls('h1')]).toEqual(['after-start', '']);
+  });
+});
+
+describe('with the real scripts', () => {
+  const { openSite } = changeTest();
+
+  it('a host is put back although the console is killed', async () => {
+    const site = await openSite({ peers: 2 });
+    const machine = site.demo.testbed.machine('h2');
+    for (const name of HOOK_NAMES) installHook(machine, name, 'echo $WEAVE_CONSOLE_HOOK >>calls');
+    const request = { kind: 'restart-peer', target: h2, reason: '' } as const;
+    const { killed, end } = await killConsoles(site, request, pointsOf(['stop'], ['running']), careless);
+    expect([killed.length, end.how]).toEqual([1, 'finished']);
+    expect(machine.files.read('calls')).toMatch(/^(ready\n)+before-stop\n(ready\n)*after-start\n(ready\n)+$/);
+  });
+});
