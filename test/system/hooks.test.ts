@@ -61,7 +61,7 @@ describe('in simulated time', () => {
       await drive(change, careless);
       expect([screenOf(change).split('\n')[0], calls('h2')]).toEqual(['done', expected]);
       for (const { seconds } of currentOutages(change.snapshot().run)) expect(seconds).toBeLessThan(15);
-      expect(recordOf(change)).toMatch(/The hook before-stop:\s.*It has passed/);
+      expect(JSON.stringify(change.snapshot().log)).toMatch(/The hook before-stop:[^"]*It has passed/);
     },
   );
 

@@ -76,9 +76,11 @@ async function cancelPreparations(
   hosts: readonly HostOutcome[],
   parts: SendStepParts,
 ) {
+  // The lock records have had this step since its preparations, and announcements side by side would void each other.
+  const announced = { ...parts, announcer: { ...parts.announcer, announce: async () => true } };
   const sending = (effect.preparations ?? [])
     .filter(({ on }) => hosts.some((host) => host.on === on))
-    .map(({ on, cancel }) => sendBeside(effect, [{ on, command: cancel }], parts));
+    .map(({ on, cancel }) => sendBeside(effect, [{ on, command: cancel }], announced));
   return (await Promise.all(sending)).flat();
 }
 
