@@ -106,7 +106,7 @@ export type Procedure = Checklist &
 
 /** The step for which a host is read, by default the pre-check. The view supplies the names and ports of peers. */
 export type ReadPosition = {
-  /** Whether the step's action is over, and only its result is awaited. */
+  /** Whether the step's action has begun, and only its result is awaited. */
   readonly isVerifying?: boolean;
   readonly at?: number;
   readonly saved?: SavedState;

@@ -5,6 +5,7 @@ import { runWorkload } from '../../source/demo/workload.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { setUpPath } from '../../source/demo/world/path.ts';
 import { applicationFaults } from './applications/faults.ts';
+import { hookFaults } from './hooks/faults.ts';
 import { rewrite } from './world/files.ts';
 import type { Host } from './world/host.ts';
 
@@ -56,6 +57,7 @@ export const isLost = ({ isDead, isReinstalled, machine, managedFile, environmen
 /** What can happen to one host. */
 export const hostFaults = {
   ...applicationFaults,
+  ...hookFaults,
   reboot,
   die: (host) => {
     host.isDead = true;

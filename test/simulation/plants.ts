@@ -57,6 +57,9 @@ export const plants = {
     right: 'describeTrafficFaults(test, context)',
     wrong: '[]',
   },
+  // after-start is no part of the job, and so needs a console.
+  'stays-drained': { file: 'source/change/hooks/after-start.ts', right: 'isAfterStart: true,', wrong: '' },
+  'quiet-debt': { file: 'source/change/history/next-steps.ts', right: '...describeDebts(run),', wrong: '' },
   'password-on-record': {
     file: 'source/change/procedures/params/password.ts',
     right: "saved: passwordState.write({ source: chosen || args.askPassword ? 'chosen' : 'generated' }),",

@@ -10,6 +10,7 @@ import { commandJudge } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
+import { watchHooks } from './invariants/hooks.ts';
 import { watchLinks } from './invariants/links.ts';
 import { watchOutages } from './invariants/outage.ts';
 import { oneOwner } from './invariants/owners.ts';
@@ -26,7 +27,7 @@ import { people as names, type Schedule } from './schedule.ts';
 import { Workloads } from './services/workloads.ts';
 import { startCluster } from './world/cluster.ts';
 import { callsOf, type Host, isChange } from './world/host.ts';
-import { withoutKeeping } from './world/job-script.ts';
+import { withoutHooks, withoutKeeping } from './world/job-script.ts';
 import { describeNaming } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
 import { runTime } from './world/time.ts';
@@ -52,6 +53,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const links = watchLinks(cluster, log);
   const traffic = watchTraffic(cluster, history, log);
   const secrets = watchSecrets(hosts, log);
+  const hooks = watchHooks(hosts, history, log);
   const outages = watchOutages(log);
   const applications = watchApplications(history, log);
   const workloads = new Workloads(world);
@@ -60,6 +62,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     services.follow,
     applications.follow,
     outages.follow,
+    hooks.follow,
     secrets.follow,
     traffic.follow,
     links.follow,
@@ -106,7 +109,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
 
   const onEntry = (person: Person, entry: JournalEntry): void => {
     secrets.logged(entry);
-    for (const judge of [traffic.judge, applications.judge, judgeResult])
+    for (const judge of [traffic.judge, applications.judge, hooks.judge, judgeResult])
       if (person.turn) judge(person.turn.change, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
@@ -144,7 +147,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         reach('sent');
         log.say(`${person.name} sends ${name} to ${host.id}`);
         services.sent(turn, host, name);
-        const judge = judgeCommand(turn, host, withoutKeeping(call));
+        const judge = judgeCommand(turn, host, withoutKeeping(withoutHooks(call)));
         const ran = (ended: Result) => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
           log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');

@@ -70,7 +70,7 @@ describe('in simulated time', () => {
     const change = await start('restart-all');
     await asked(change, `stop:${h1}`);
     expect(screenOf(change)).toMatch(
-      /before-stop && systemctl stop.*ready must pass on h1 h2 h3.*10 min.*hooks\/after-start/s,
+      /before-stop && systemctl stop.*10 min.*ready must pass first on h1 h2 h3.*hooks\/after-start/s,
     );
     await confirm(change, `stop:${h1}`);
     await confirm(change, `stop:${h2}`, { rest: true });

@@ -53,7 +53,7 @@ const stepEffectLines = (run: Run, step: Step, isInFull = false): readonly Draft
   if (diff && diff.lines.length > 0) return diffLines(diff);
   const commands = run.context === null ? [] : stepCommands(step, run.context);
   const groups = groupsBy(commands, ({ command }) => `${command.says} ${messageKey(command.does ?? '')}`);
-  return groups.flatMap((group) => {
+  const commandLines = groups.flatMap((group) => {
     const { says, does } = group[0].command;
     const hosts = groups.length > 1 ? formatStepHosts(run, group) : '';
     return [
@@ -61,6 +61,8 @@ const stepEffectLines = (run: Run, step: Step, isInFull = false): readonly Draft
       ...(does === undefined ? [] : [indentedLine(hosts ? msg`On ${hosts}: ${does}` : does)]),
     ];
   });
+  const proviso = commandOf(step)?.proviso;
+  return proviso ? [...commandLines, indentedLine(proviso)] : commandLines;
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */

@@ -5,7 +5,6 @@ import { type CheckContext, passesIf } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { savedOutages } from '../outages/outages.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
-import { withShownCommands } from '../steps/action.ts';
 import { commandOf, FINAL_CHECK_ID, type Step, stepHosts, stopsWeave, trafficOf } from '../steps/step.ts';
 import { awaitsStop } from './before-stop.ts';
 import { hostsAreReady } from './checks.ts';
@@ -39,11 +38,10 @@ function stepsBeforeStops(steps: readonly Step[], saved: SavedState): ReadonlyMa
 function announcingWait(step: Step, ids: readonly HostAddress[]): Step {
   const action = commandOf(step);
   if (action === undefined) return step;
-  const note = msg`The hook ready must pass on ${listHosts(ids)}.`;
-  const shown = withShownCommands(action, step.on, ({ command: { does } }) => ({
-    does: does ? msg`${note} ${does}` : note,
-  }));
-  return { ...step, action: shown };
+  return {
+    ...step,
+    action: { ...action, proviso: msg`The hook ready must pass first on ${listHosts(ids)}.` },
+  };
 }
 
 /** Makes the steps wait for the hook `ready`: before each stop, and after each turn. They must have their traffic tests. */

@@ -66,6 +66,8 @@ export type CommandAction = {
   readonly preparations?: (context: CheckContext) => readonly Preparation[];
   /** Returns what must stay the same besides the command for a confirmation to hold, as data that JSON can hold. */
   readonly alsoConfirmed?: (context: CheckContext) => unknown;
+  /** A sentence that is shown once below the command, whatever its hosts. */
+  readonly proviso?: Message;
   /** Says why the command may take long; null if it won't. */
   readonly whileRunning?: (context: CheckContext) => string | null;
   /** Another way to do the work, if the command fails with a certain exit code. */

@@ -79,7 +79,7 @@ export const startInspector = (
       at,
       saved,
       view: session.snapshot().view,
-      isVerifying: phases[at]?.phase === 'verifying',
+      isVerifying: phases[at]?.phase === 'running' || phases[at]?.phase === 'verifying',
     });
   };
 

@@ -28,6 +28,8 @@ const searches: Record<
     | 'always-stale'
     | 'sync-brings-back'
     | 'quiet-return'
+    | 'stays-drained'
+    | 'quiet-debt'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -81,6 +83,20 @@ it('notices the planted fault failed-unit-ignored', async () => {
   const schedule = 'seed 1 peers 3; 0s replicas all; 1s break-app h1 900s; 70s restart-all anna';
   expect((await simulate('--plant=failed-unit-ignored', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of service-kept: anna stopped weave on h2',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it.each([
+  ['stays-drained', '70s restart anna h2; ran:unit-stop#1 crash anna'],
+  [
+    'quiet-debt',
+    '1s break-after-start h2 200s; 70s restart anna h2; seen:hook-after-start#1+1s give-up anna',
+  ],
+])('notices the planted fault %s', async (plant, events) => {
+  const schedule = `seed 1 peers 3; 0s hooks all; ${events}`;
+  expect((await simulate(`--plant=${plant}`, '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of hook-owed: ',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

@@ -25,6 +25,8 @@ export type Turn = {
   decidedAt?: number;
   /** The hosts that the running step is announced to cut off together. */
   outage?: readonly string[];
+  /** The hosts that were sent a drain ahead of their stop. */
+  drained?: readonly Host[];
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
   /** The person has gone on without a host, which may end the change. */
@@ -56,11 +58,17 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     const isShown = (shown: Command) =>
       shown.name === name && `${shown.args}` === `${args}` && revealInput(shown) === input;
 
+    // A drain that is sent ahead, and its undoing, are parts of the confirmed command.
+    const [isDrain, isPutBack] = [name === 'hook-drain', name === 'hook-put-back'];
     const permit = turn.permits.find(
-      ({ on, command }) => on === host.address && (!command || isShown(command)),
+      ({ on, command }) =>
+        on === host.address &&
+        (!command || isShown(command) || (isDrain && command.says?.includes('before-stop'))),
     );
-    turn.permits = turn.permits.filter((one) => one !== permit);
-    if (!permit) log.violate('confirmed', `${what} was sent without a confirmation of its own.`);
+    if (!isDrain && !isPutBack) turn.permits = turn.permits.filter((one) => one !== permit);
+    if (isDrain) turn.drained = [...(turn.drained ?? []), host];
+    if (isPutBack ? !turn.drained?.includes(host) : !permit)
+      log.violate('confirmed', `${what} was sent without a confirmation of its own.`);
     if (turn.objections.length > 0)
       log.violate('checked', `${what} was sent despite: ${turn.objections.join(' ')}`);
 

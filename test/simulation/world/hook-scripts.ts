@@ -9,7 +9,7 @@ import { linesOf, type Script, sha256 } from './programs.ts';
 
 // Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `echo TEXT` and `exit N`.
 
-const OWED = `${hostPaths.stateDir}/after-start-owed`;
+export const OWED = `${hostPaths.stateDir}/after-start-owed`;
 const DRAINED = `${hostPaths.stateDir}/drained`;
 
 type HookCall = { readonly name: HookName; readonly weaveRuns: boolean; code?: number };

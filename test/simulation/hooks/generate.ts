@@ -1,0 +1,29 @@
+import { seededRandom } from '../../../source/demo/world/random.ts';
+import { HOOK_NAMES } from '../../../source/host/hooks.ts';
+import { EVENING } from '../plots.ts';
+import { parseSchedule, type Schedule } from '../schedule.ts';
+
+const ON_ALL = ['restart-all', 'restart-together', 'set-rolling', 'password', 'upgrade'];
+const ON_ONE = ['restart', 'maintain', 'remove'];
+
+/** Draws a change on peers with hooks, of which one may fail for a while. */
+export const generateWithHooks = (seed: number): Schedule => {
+  const random = seededRandom(seed);
+  const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
+  const peer = () => `h${1 + random.below(3)}`;
+  const when = `${pick('sent', 'ran')}:change#${1 + random.below(pick(3, 9))}`;
+  const lines = [
+    `seed ${seed} peers 3 spares 0`,
+    `0s hooks ${pick('all', 'all', 'h2')}`,
+    ...pick([], [`1s break-${pick(...HOOK_NAMES)} h2 ${pick(90, 120, 200)}s`]),
+    `${EVENING}s ${pick(...ON_ALL.map((verb) => `${verb} anna`), ...ON_ONE.map((verb) => `${verb} anna h2`))}`,
+    ...pick(
+      [`${when} crash sender`, `${when}+${pick(11, 60)}s resume ben`],
+      [`${when} pause sender`, `${when}+15s resume ben`],
+      [`${when} ${pick('cut', 'mute')} sender ${pick('all', peer())} ${pick(1, 7, 20)}s`],
+      [`${when} ${pick('reboot', 'stall')} ${peer()} 12s`],
+      [`${when}+4s ${pick('restore', 'give-up')} sender`],
+    ),
+  ];
+  return parseSchedule(lines.join(';'));
+};
