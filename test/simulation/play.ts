@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Result } from '../../source/demo/programs/command.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
+import { EXIT_NOT_DRAINED } from '../../source/remote/hooks.ts';
 import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { isLost } from './faults.ts';
 import { blinding, happen } from './happen.ts';
@@ -152,6 +153,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
           log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');
           judge.ran(ended);
+          if (ended.code === EXIT_NOT_DRAINED && withoutHooks(call) !== call) outages.refused(host);
           reach('ran');
         };
         return {

@@ -19,7 +19,9 @@ function attemptsToPay({ machine }: Host) {
 export const watchHooks = (hosts: readonly Host[], history: History, log: Log) => {
   const drained = new Map<Host, { readonly bootId: string; attendedAt: number }>();
   const owes = (host: Host) =>
-    attemptsToPay(host) !== null && !(history.removed.has(host.address) && !host.machine.host.volume);
+    attemptsToPay(host) !== null &&
+    !history.gone.has(host.address) &&
+    !(history.removed.has(host.address) && !host.machine.host.volume);
   return {
     follow: (): void => {
       for (const host of hosts) {

@@ -36,6 +36,8 @@ export const watchOutages = (log: Log) => {
         if (/-(?:stop|restart)$/.test(name) && host.weaver && !mayStayStopped)
           stops.set(host, { at: host.machine.world.now, old: host.weaver, who });
       },
+    /** A stop that a hook has refused never began. */
+    refused: (host: Host): void => void (host.weaver && stops.delete(host)),
     follow: (): void => {
       for (const [host, { at, old, who }] of stops) {
         const { weaver } = host.machine.host;
