@@ -31,7 +31,10 @@ it("the probe reads each fact on the demo's hosts, when its declaration says so"
   const [polled, polledStopped, forChange] = await Promise.all([
     probe(peer),
     probe(stopped),
-    probe(peer, Object.fromEntries(EXTRAS.map((extra) => [extra, true]))),
+    probe(peer, {
+      ...Object.fromEntries(EXTRAS.map((extra) => [extra, true])),
+      occasion: { kind: 'restart-all', id: 'r1', turn: [] },
+    }),
   ]);
 
   const readingsFor = (fact: Fact<unknown>): readonly ProbeFields[] => {

@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import type { CheckContext } from '../../source/change/checks/check.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { changePage } from '../../source/change/describe/record.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
 import { currentOutages } from '../../source/change/outages/run-outages.ts';
+import { planContent } from '../../source/change/review/plan-content.ts';
+import { planDifferences } from '../../source/change/review/plan-differences.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { HOOK_NAMES, hookPath } from '../../source/host/hooks.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
@@ -157,6 +160,48 @@ describe('in simulated time', () => {
     await eventually(() => expect(calls('h2')).toBe(TURN));
   });
 
+  it('runs after-start when a reboot for maintenance has started weave', async () => {
+    const { site, calls } = await open();
+    const change = await start('restart-peer', h2, { maintenance: true });
+    await confirm(change, 'stop');
+    await confirm(change, 'work');
+    await site.demo.faults.run('reboot h2');
+    expect([(await drive(change, careless)).how, calls('h2')]).toEqual(['finished', TURN]);
+  });
+
+  it('a rollback pays the debt, and restarts without ready', async () => {
+    const { install, calls } = await open();
+    install('h1', 'after-start', 'exit 1');
+    const change = await start('set', null, { settings: ['WEAVE_DEBUG=1'] });
+    await untilFailed(change);
+    install('h1', 'after-start');
+    change.send({ kind: 'roll-back' });
+    await drive(change, careless);
+    expect(calls('h1')).toBe('ready before-stop after-start before-stop after-start ready');
+  });
+
+  it('a reset of a stale peer waits for no hook', async () => {
+    const { calls } = await open('seeded-apart', 5);
+    await confirm(await start('wipe-peer', h4), 'stop');
+    expect([calls('h1'), calls('h4')]).toEqual(['', '']);
+  });
+
+  it('a plan names them, runs none, and no longer holds once one has changed', async () => {
+    const { install, calls } = await open();
+    const { session, service } = openConsole();
+    await eventually(() => expect(session.snapshot().view.reports).toHaveLength(3));
+    const plan = async () => {
+      const planned = service.plan({ kind: 'restart-peer', target: h2, reason: '' }) as ActiveChange;
+      await untilShown(planned, /ready on h1 h2 h3; before-stop, after-start on h2/);
+      const { procedure, context } = planned.snapshot().run;
+      return planContent(procedure, context as CheckContext);
+    };
+    const reviewed = await plan();
+    install('h3', 'ready', 'exit 0');
+    expect(planDifferences(reviewed, await plan())).toEqual([`The hook ready was edited: h3 (${h3})`]);
+    expect(calls('h2')).toBe('');
+  });
+
   it('a heal starts the whole side before any after-start', async () => {
     const { install, machine } = await open('seeded-apart', 5);
     install('h4', 'after-start', 'exit 1');
@@ -190,9 +235,13 @@ describe('with the real scripts', () => {
   const { openSite } = changeTest();
 
   it('a host is put back although the console is killed', async () => {
-    const site = await openSite({ peers: 2 });
+    const site = await openSite({ scenario: 'applications', peers: 2 });
     const machine = site.demo.testbed.machine('h2');
     for (const name of HOOK_NAMES) installHook(machine, name, 'echo $WEAVE_CONSOLE_HOOK >>calls');
+    // With a unit and an added name, the job has all of its parts.
+    Object.assign(machine.services[0]?.container ?? {}, {
+      dnsNames: ['shop-2.weave.local', 'orders.weave.local'],
+    });
     const request = { kind: 'restart-peer', target: h2, reason: '' } as const;
     const { killed, end } = await killConsoles(site, request, pointsOf(['stop'], ['running']), careless);
     expect([killed.length, end.how]).toEqual([1, 'finished']);
