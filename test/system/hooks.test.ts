@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../source/change/checks/check.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { changePage } from '../../source/change/describe/record.ts';
@@ -181,9 +181,9 @@ describe('in simulated time', () => {
   });
 
   it('a reset of a stale peer waits for no hook', async () => {
-    const { calls } = await open('seeded-apart', 5);
-    await confirm(await start('wipe-peer', h4), 'stop');
-    expect([calls('h1'), calls('h4')]).toEqual(['', '']);
+    const { calls } = await open('seeded-apart');
+    await drive(await start('wipe-peer', h3), careless);
+    expect([calls('h1'), calls('h3')]).toEqual(['', 'after-start']);
   });
 
   it('a plan names them, runs none, and no longer holds once one has changed', async () => {
@@ -191,7 +191,9 @@ describe('in simulated time', () => {
     const { session, service } = openConsole();
     await eventually(() => expect(session.snapshot().view.reports).toHaveLength(3));
     const plan = async () => {
-      const planned = service.plan({ kind: 'restart-peer', target: h2, reason: '' }) as ActiveChange;
+      const started = service.plan({ kind: 'restart-peer', target: h2, reason: '' });
+      assert(started.ok);
+      const planned = started.maintenance;
       await untilShown(planned, /ready on h1 h2 h3; before-stop, after-start on h2/);
       const { procedure, context } = planned.snapshot().run;
       return planContent(procedure, context as CheckContext);
