@@ -12,12 +12,15 @@ export type Member = {
   readonly needed: (count: number) => number;
   readonly serves: () => boolean;
   readonly showsTrouble: () => boolean;
-  /** Whether it has neither a container nor a unit. */
+  /** Whether it has neither a unit nor a container that a reading must have seen. */
   readonly hasLeftNoTrace: () => boolean;
   /** Whether it doesn't run on its network. */
   readonly isLost: () => boolean;
   readonly state: () => string;
 };
+
+/** A container with `--rm` that lives no longer may come and go unseen. */
+const BETWEEN_READINGS = 2_000;
 
 const ofReplica = (replica: Replica): Member => ({
   service: replica.spec.name,
@@ -26,7 +29,13 @@ const ofReplica = (replica: Replica): Member => ({
   needed: (count) => (replica.has('majority') ? (count >> 1) + 1 : 1),
   serves: () => replica.serves(),
   showsTrouble: () => replica.showsTrouble(),
-  hasLeftNoTrace: () => replica.unit === null && replica.container.status === 'deleted',
+  hasLeftNoTrace: () => {
+    const { status, startedAt } = replica.container;
+    return (
+      replica.unit === null &&
+      (status === 'deleted' || (status === 'running' && replica.now - startedAt < BETWEEN_READINGS))
+    );
+  },
   isLost: () => !replica.container.isConnected,
   state: () => {
     const { status, health, isConnected, options } = replica.container;
