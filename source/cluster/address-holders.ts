@@ -2,7 +2,7 @@ import { memoize } from '../base/memoize.ts';
 import { hostRef, joinMessages, type Message, msg } from '../base/text/message.ts';
 import type { Millis } from '../base/time.ts';
 import { rangesOverlap, withoutPrefix } from '../host/address.ts';
-import type { Container, HostContainers } from '../host/containers.ts';
+import { type Container, type HostContainers, hasOwnLink } from '../host/containers.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { currentContainers } from './containers.ts';
@@ -32,7 +32,7 @@ export const holdersOnHost = memoize(
       ip: withoutPrefix(cidr),
     });
     return [
-      ...attached.flatMap((container) => container.addresses.map(heldBy(container))),
+      ...attached.filter(hasOwnLink).flatMap((container) => container.addresses.map(heldBy(container))),
       ...bridgeAddresses.map(heldBy(null)),
     ];
   },

@@ -7,6 +7,7 @@ import {
   type Container,
   countContainers,
   type HostContainers,
+  hasOwnLink,
 } from '../host/containers.ts';
 import { type Known, unknownFact } from '../host/facts/known.ts';
 import { currentReading, currentReport, type HostState } from '../host/host-state.ts';
@@ -108,6 +109,8 @@ export type ListedContainer = Pick<Container, 'id' | 'name' | 'addresses' | 'dns
   readonly method: AttachMethod | null;
   readonly isCutOff: boolean;
   readonly unstarted?: Unstarted;
+  /** The container whose link a sidecar uses. */
+  readonly partner?: Container;
 };
 
 /** Returns the containers of a host that wait for their first address, or have failed to start. */
@@ -123,10 +126,19 @@ export const listUnstarted = (host: HostState): readonly ListedContainer[] => {
   });
 };
 
+function listAttached(container: Container, all: readonly Container[]): ListedContainer {
+  const partner = hasOwnLink(container)
+    ? undefined
+    : all.find(
+        (other) => hasOwnLink(other) && other.addresses.some((cidr) => container.addresses.includes(cidr)),
+      );
+  return { ...container, isCutOff: (partner ?? container).brokenLink !== null, ...(partner && { partner }) };
+}
+
 /** Returns the containers of a host that are on the weave network or have dropped off it, ordered by name. */
 export const listContainers = memoize(({ attached, detached }: HostContainers): readonly ListedContainer[] =>
   [
-    ...attached.map((container) => ({ ...container, isCutOff: container.brokenLink !== null })),
+    ...attached.map((container) => listAttached(container, attached)),
     ...detached.map((container) => ({ ...container, method: null, dnsNames: null, isCutOff: true })),
   ].sort((a, b) => compareNumerically(a.name, b.name)),
 );
@@ -172,9 +184,14 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
   // The query may be Docker's full id, of which a container's `id` is only the start.
   const isId = /^[0-9a-f]{12,64}$/.test(word);
   for (const container of containers) {
-    const { id, addresses } = container;
+    const { id, partner } = container;
+    // What a sidecar shares stands for its partner, or else it could never name one container.
+    const addresses = partner ? [] : container.addresses;
+    const ownNames = partner
+      ? container.dnsNames?.filter((dns) => !partner.dnsNames?.includes(dns))
+      : container.dnsNames;
     const name = container.name.toLowerCase();
-    const dnsNames = container.dnsNames?.map((dns) => dns.toLowerCase()) ?? [];
+    const dnsNames = ownNames?.map((dns) => dns.toLowerCase()) ?? [];
     const isExact =
       name === word ||
       (isId && word.startsWith(id)) ||

@@ -1,10 +1,11 @@
 import { memoize } from '../base/memoize.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
+import { isDockerDown } from '../host/docker-outage.ts';
 import { isReadAsRoot } from '../host/facts/account.ts';
 import { type GapReason, type HostGap, NEEDS_ROOT, unsupported } from '../host/facts/fact-gaps.ts';
 import { knownValue } from '../host/facts/known.ts';
 import { gapsInFacts } from '../host/gaps.ts';
-import { type HostFacts, isDockerDown, startsAtBoot } from '../host/host-facts.ts';
+import { type HostFacts, startsAtBoot } from '../host/host-facts.ts';
 import { currentHost, currentReading, currentReport, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';

@@ -229,7 +229,7 @@ export const findingTable = {
   // A link has been pending for 20 seconds, or is established at one end only. Remedy: Open 6783-6784/udp. If weave has just
   // restarted, wait a minute first: it replaces a stuck link by itself.
   'udp-blocked': { ...linkFault, isAboutTraffic: true },
-  // Weave is stopped on a peer, or its port is closed. Remedy: Start weave. If Docker is stopped too, start that first.
+  // Weave is stopped on a peer, or its port is closed. Remedy: Start weave. If Docker is down too, start that first.
   'tcp-refused': { ...tcpFault, suppressedBy: [...linkFault.suppressedBy, 'no-cluster'], isStop: true },
   // Peers can't reach each other. Remedy: Repair the network.
   'tcp-timeout': tcpFault,

@@ -1,5 +1,5 @@
 import { clean } from '../base/text/clean.ts';
-import { decodeSocketAddress, isIpv4, isIpv4Range } from './address.ts';
+import { decodeSocketAddress, isIp, isIpv4, isIpv4Range } from './address.ts';
 import { type Known, knownFact } from './facts/known.ts';
 import { readDeviceAddresses } from './own-addresses.ts';
 import { type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
@@ -13,8 +13,11 @@ import {
 // Parses what the probe prints about containers. It reads more for a change than for monitoring. A container's link is
 // the veth pair that joins it to weave's bridge.
 
-/** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
-export const attachMethods = ['proxy', 'attach', 'plugin'] as const;
+/**
+ * The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin.
+ * A sidecar shares the link and addresses of another container, by `--net container:NAME`.
+ */
+export const attachMethods = ['proxy', 'attach', 'plugin', 'sidecar'] as const;
 /** The way in which a container got onto the weave network. */
 export type AttachMethod = (typeof attachMethods)[number];
 
@@ -61,6 +64,8 @@ export type HostDns = {
   readonly localAddresses: readonly string[];
   /** The addresses at which UDP port 53 is open. 0.0.0.0 stands for all. */
   readonly listeners: readonly string[];
+  /** The servers to which weaveDNS forwards names outside its domain. Missing if weave didn't tell. */
+  readonly upstream?: readonly string[];
 };
 
 /** What has broken between a running weave and Docker. */
@@ -88,6 +93,8 @@ export type HostContainers = {
   readonly stoppingIds?: readonly string[];
   /** The ids of the containers that exist, but don't run. They are read only for a change. */
   readonly stoppedIds: readonly string[];
+  /** See `survivesReset`. They are read only for a change. */
+  readonly resetProofIds?: readonly string[];
   readonly foreignNames?: readonly ForeignName[];
   /** All names that this peer has in weaveDNS. They are read only for a change. */
   readonly dnsEntries?: readonly DnsEntry[];
@@ -204,6 +211,7 @@ const readDns = (fields: ProbeFields): HostDns | undefined => {
     localAddresses: local.map(({ ip }) => ip),
     // A socket for all IPv6 addresses takes IPv4, too.
     listeners: sockets.flatMap((hex) => decodeSocketAddress(hex)?.replace(/^::$/, '0.0.0.0') ?? []),
+    upstream: fields.first('dns-upstream')?.split(' ', 10).filter(isIp),
   };
 };
 
@@ -242,6 +250,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> => {
   const foreignNames = fields.all('foreign-name').toSorted().flatMap(parseForeignName);
   const exposed = fields.first('exposed');
   const exposedNames = fields.first('exposed-names');
+  const resetProofIds = readIds(fields, 'reset-proof-containers');
   const unattached = readUnattached(fields);
   const dnsEntries = readDnsEntries(fields);
   const hasOddNames =
@@ -254,6 +263,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> => {
     stoppingIds: unlinked.map(({ id }) => id).filter((id) => !isConfirmed(id)),
     otherIds: readIds(fields, 'other-containers'),
     stoppedIds: readIds(fields, 'stopped-containers'),
+    ...(resetProofIds.length > 0 && { resetProofIds }),
     ...(foreignNames.length > 0 && { foreignNames }),
     ...(exposed && { exposed: readAddresses(exposed) }),
     ...(fields.first('bridge-unfiltered') && { isBridgeUnfiltered: true }),
@@ -296,3 +306,12 @@ export const parseSavedContainer = (line: string): Container | readonly [] => {
 /** Returns the number of a host's containers on the weave network. */
 export const countContainers = ({ attached, unlisted = 0 }: HostContainers): number =>
   attached.length + unlisted;
+
+export const hasOwnLink = ({ method }: Container): boolean => method !== 'sidecar';
+
+/**
+ * Whether a container of weave's proxy can start again after `weave reset`, which deletes the volume with its entry
+ * point unless the container mounts that by name. The release that created it decides, not the one that runs now.
+ */
+export const survivesReset = (containers: HostContainers | undefined, id: string): boolean =>
+  containers?.resetProofIds?.includes(id) ?? false;

@@ -258,10 +258,3 @@ export const describeUnitFailure = (
 /** Whether weave's container is known to run. */
 export const isContainerRunning = ({ container }: HostFacts): boolean =>
   container.known && container.value.status === 'running';
-
-/** Whether Docker is installed on a host but doesn't run, as opposed to hanging or refusing this user. */
-export const isDockerDown = ({ container }: HostFacts): boolean =>
-  !container.known && container.reason === 'docker-down';
-
-/** The command that starts Docker. */
-export const START_DOCKER = 'systemctl start docker';

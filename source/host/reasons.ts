@@ -22,6 +22,8 @@ export const REASONS = {
     'inspect-failed': 'docker inspect ended with exit code %s',
     'needs-root': 'that needs root',
     'docker-down': 'docker does not answer on this host',
+    'docker-failed': "Docker's unit has failed, and journalctl -u docker says why",
+    'docker-masked': "Docker's unit is masked",
     'docker-slow': 'docker ran out of time',
     'docker-denied': 'this user may not talk to docker',
     unlisted: 'Docker does not list them for this user',

@@ -3,10 +3,11 @@ import { pathWithFormat } from './report.ts';
 
 /**
  * The Go template for the names that a peer has given its own containers: `ID TOMBSTONE NAME ADDRESS` on each line.
+ * Before them, `upstream [ADDRESS...]` has the servers to which weaveDNS forwards.
  * A line `uses-sleeve` follows for each link that doesn't use the fast datapath that the peer has.
  */
 export const DNS_NAMES_TEMPLATE = [
-  '{{with .DNS}}{{range .Entries}}{{if eq .Origin $.Router.Name}}',
+  '{{with .DNS}}{{println "upstream" .Upstream}}{{range .Entries}}{{if eq .Origin $.Router.Name}}',
   '{{println .ContainerID .Tombstone .Hostname .Address}}',
   '{{end}}{{end}}{{end}}',
   '{{with .Router.OverlayDiagnostics}}{{if .fastdp}}{{range $.Router.Connections}}',
@@ -24,7 +25,8 @@ export const CONTAINER_QUERIES = {
   FAILURE_FORMAT: '{{printf "%.12s" .Id}} {{or .HostConfig.RestartPolicy.Name "no"}} {{json .State.Error}}',
   ENDPOINTS_FORMAT:
     '{{range $id, $one := .Containers}}{{println $id $one.EndpointID $one.IPv4Address}}{{end}}',
-  POLICY_FORMAT: '{{.Id}} {{.HostConfig.RestartPolicy.Name}}',
+  POLICY_FORMAT:
+    '{{.Id}} {{.HostConfig.RestartPolicy.Name}}{{range .Mounts}}{{if eq .Destination "/w"}} w={{index . "Type"}}{{end}}{{end}}',
   HOST_NAME_FORMAT: '{{.Id}} {{.Config.Hostname}}.{{.Config.Domainname}}',
   PROCESS_FORMAT: '{{.Id}} {{.State.Pid}}',
 } as const;

@@ -1,5 +1,6 @@
 import { bridgeMtu } from '../cluster/traffic/path-faults.ts';
 import type { Container } from '../host/containers.ts';
+import { hasOwnLink } from '../host/containers.ts';
 import { type HostFacts, trafficPathOf } from '../host/host-facts.ts';
 import { isSafeWord } from './safe-copy.ts';
 
@@ -40,7 +41,7 @@ export const pathBlueprint = (facts: HostFacts | null) => {
 export const containerBlueprints = (facts: HostFacts | null): readonly ContainerBlueprint[] => {
   if (!facts?.containers.known) return [];
   const { attached, detached } = facts.containers.value;
-  const linked = attached.map(({ brokenLink, ...container }) => ({
+  const linked = attached.filter(hasOwnLink).map(({ brokenLink, ...container }) => ({
     ...container,
     restartPolicy: container.restartPolicy ?? '?',
     link: brokenLink?.fault ?? ('ok' as const),

@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import type { Gap } from '../../cluster/gaps.ts';
 import { rangesOverlap } from '../../host/address.ts';
-import type { HostContainers } from '../../host/containers.ts';
+import { type HostContainers, hasOwnLink } from '../../host/containers.ts';
 import { gapIn, unsupported } from '../../host/facts/fact-gaps.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { OpenSockets } from '../../host/facts/sockets.ts';
@@ -88,7 +88,7 @@ const indexAddresses = (sites: readonly Site[]): ReadonlyMap<string, RemoteEnd> 
   new Map(
     sites
       .flatMap(({ host, listing }) => [
-        ...(listing?.attached ?? []).flatMap(({ name, addresses }) =>
+        ...(listing?.attached.filter(hasOwnLink) ?? []).flatMap(({ name, addresses }) =>
           addresses.map((cidr) => ({ cidr, host, container: name })),
         ),
         ...(listing?.exposed ?? []).map((cidr) => ({ cidr, host, container: null })),

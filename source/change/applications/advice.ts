@@ -1,6 +1,7 @@
 import { rangesOverlap } from '../../host/address.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
-import { relinkCommands } from '../../host/containers.ts';
+import { relinkCommands, survivesReset } from '../../host/containers.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { quote } from '../../remote/quote.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -32,8 +33,7 @@ function containerCommands(
   const start = isRunning(container) ? [] : [`docker start ${name}`];
   switch (before?.method) {
     case 'proxy':
-      // A reset deletes the entry point that weave's proxy gave the container, so it can't start again.
-      if (wasReset) return null;
+    case 'sidecar':
       return isRunning(container) ? [`docker restart ${name}`] : start;
     case 'attach':
       return [...start, attachCommand(name, before, subnet)];
@@ -68,6 +68,11 @@ export function repairCommands(
   if (current?.status === 'paused') return [`docker unpause ${current.name}`];
   const owner = unitOn(context, host, application.unit);
   if (owner) return startUnitCommands(owner);
-  const subnet = lookUpHost(context, host).report?.ipam?.defaultSubnet ?? '';
-  return current ? containerCommands(current, application.attachment, subnet, wasReset) : null;
+  if (!current) return null;
+  const { report, facts } = lookUpHost(context, host);
+  const { attachment } = application;
+  const lacksEntryPoint =
+    wasReset && attachment?.method === 'proxy' && !survivesReset(knownValue(facts?.containers), current.id);
+  if (lacksEntryPoint && !current.link?.brokenLink) return null;
+  return containerCommands(current, attachment, report?.ipam?.defaultSubnet ?? '', wasReset);
 }

@@ -40,6 +40,9 @@ export const describeSearchNotes = (view: ClusterView, search: ContainerSearch):
     ...matches.flatMap(({ container: { name, unstarted } }) =>
       unstarted ? describeUnstarted(name, unstarted) : [],
     ),
+    ...matches.flatMap(({ container: { name, partner } }) =>
+      partner ? `${name} runs in the network of ${partner.name}, and shares its addresses and names.` : [],
+    ),
     ...offNetwork.map(
       ({ host, name, isRunning }) =>
         msg`${name} on ${hostRef(host)} ${isRunning ? 'runs without weave' : 'is stopped'}.`,

@@ -3,7 +3,7 @@ import { consoleCommand, hostRef, joinMessages, msg } from '../../base/text/mess
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { ConnectionTest, Lookup } from '../../cluster/connection/connection-test.ts';
 import { whyHostsAreApart } from '../../cluster/connection/missing-path.ts';
-import { findDnsName, findRemovedNames } from '../../cluster/connection/request.ts';
+import { type ConnectionRequest, findDnsName, findRemovedNames } from '../../cluster/connection/request.ts';
 import {
   type ContainerMatch,
   currentContainers,
@@ -18,6 +18,7 @@ import { repairOn } from '../finding.ts';
 import { describeMissingNameServer } from '../network/container-addresses.ts';
 import { type Diagnosis, noPath } from './diagnosis.ts';
 import { blameRule, describeSearches } from './rule.ts';
+import { explainForwarding } from './upstream.ts';
 
 // Explains why a container (`request.from`) could not look up a name in a connection test. `request.named` has the
 // containers that the name means, as far as the hosts tell. WeaveDNS is weave's own name server for containers.
@@ -25,7 +26,7 @@ import { blameRule, describeSearches } from './rule.ts';
 type Explanation = Pick<Diagnosis, 'because' | 'remedy' | 'repair'>;
 
 /** Diagnoses a name server that is silent, or answers with an error. */
-const diagnoseServer = (view: ClusterView, test: ConnectionTest, { result, server }: Lookup): Diagnosis => {
+const diagnoseServer = (view: ClusterView, test: ConnectionTest, lookup: Lookup): Diagnosis => {
   const { from, name, named } = test.request;
   const missing = missingNameServers(view).find(
     ({ host, containers }) => host === from.host && containers.some(({ id }) => id === from.container.id),
@@ -33,11 +34,26 @@ const diagnoseServer = (view: ClusterView, test: ConnectionTest, { result, serve
   if (missing) return { cause: 'wrong-name', ...describeMissingNameServer(missing) };
   const rule = blameRule(view, test, 'lookup');
   if (rule) return rule;
+  const title = `${from.container.name} can't look up ${name}`;
+  const isSilent = lookup.result === 'silent';
+  const symptom = `Its name server ${lookup.server} ${isSilent ? "doesn't answer" : 'answers with an error'}.`;
+  const forwarding = explainForwarding(view, test.request, lookup);
+  if (forwarding) {
+    const because = msg`${symptom} ${forwarding.because}`;
+    if (!isSilent) return { cause: 'wrong-name', title, because, remedy: forwarding.remedy };
+    // WeaveDNS waits longer for a dead server than the test does, but the lookup may also never have reached it.
+    return {
+      cause: 'unexplained',
+      title,
+      because: msg`${because} ${describeSearches(test)}`,
+      remedy: msg`${forwarding.remedy} If the names of containers fail too, check the container's own packet filter.`,
+    };
+  }
   const hint = named.length > 0 ? ' Only weaveDNS knows the name: weave dns-args prints its address.' : '';
   return {
     cause: 'unexplained',
-    title: `${from.container.name} can't look up ${name}`,
-    because: msg`Its name server ${server} ${result === 'silent' ? "doesn't answer" : 'answers with an error'}. ${describeSearches(test)}`,
+    title,
+    because: msg`${symptom} ${describeSearches(test)}`,
     remedy: `Check that server and those that it forwards to, and the container's own packet filter.${hint}`,
   };
 };
@@ -98,32 +114,33 @@ const explainUnregistered = (
 };
 
 /** Explains a name that nothing in the cluster is known to have. */
-const explainUnknownName = (view: ClusterView, name: string, server: string | null): Explanation => {
-  const search = findContainers(view, name);
+const explainUnknownName = (view: ClusterView, request: ConnectionRequest, lookup: Lookup): Explanation => {
+  const symptom = `Its name server ${lookup.server} has no such name.`;
+  const search = findContainers(view, request.name);
   const similar = search.matches.flatMap(({ container }) => container.dnsNames ?? []);
+  const forwarding = explainForwarding(view, request, lookup);
+  if (forwarding && similar.length === 0)
+    return {
+      because: msg`${symptom} ${forwarding.because}`,
+      remedy: msg`The name may be misspelt. ${forwarding.remedy}`,
+    };
   const advice =
     search.unknown.length > 0
       ? 'The container may be on a peer that could not be searched, so check that peer first.'
       : 'Check the spelling, and that the container runs.';
   return {
-    because: joinMessages([
-      `Its name server ${server} has no such name.`,
-      ...describeSearchGaps(view, search),
-    ]),
+    because: joinMessages([symptom, ...describeSearchGaps(view, search)]),
     remedy: similar.length > 0 ? `${advice} Similar names: ${listNames(similar)}` : advice,
   };
 };
 
 /** Explains why the name server of a container says that there is no such name. */
-const explainMissingName = (
-  view: ClusterView,
-  { request: { name, named } }: ConnectionTest,
-  server: string | null,
-): Explanation => {
+const explainMissingName = (view: ClusterView, { request }: ConnectionTest, lookup: Lookup): Explanation => {
+  const { name, named } = request;
   const entry = findDnsEntry(view, name);
   if (entry)
     return {
-      because: msg`WeaveDNS has ${entry.dnsName} on ${hostRef(entry.host)}, but the container asks ${server}, which doesn't know ${name}.`,
+      because: msg`WeaveDNS has ${entry.dnsName} on ${hostRef(entry.host)}, but the container asks ${lookup.server}, which doesn't know ${name}.`,
       remedy: 'Use the whole name, and start the container with the options that weave dns-args prints.',
     };
   const [removed] = findRemovedNames(view, name);
@@ -150,7 +167,7 @@ const explainMissingName = (
       because: msg`${offNetwork.name} on ${hostRef(offNetwork.host)} is stopped.`,
       remedy: `Start it in the way that it was started before. To see why it has stopped, run there: docker logs --tail 20 ${offNetwork.name}`,
     };
-  return explainUnknownName(view, name, server);
+  return explainUnknownName(view, request, lookup);
 };
 
 /** Diagnoses a lookup that has found no address. */
@@ -164,6 +181,6 @@ export const diagnoseLookup = (view: ClusterView, test: ConnectionTest, lookup: 
   return {
     cause: 'wrong-name',
     title: `${from.container.name} finds no address for ${name}`,
-    ...explainMissingName(view, test, lookup.server),
+    ...explainMissingName(view, test, lookup),
   };
 };

@@ -24,7 +24,10 @@ export const findSchema = z
         name: z.string(),
         addresses: z.array(z.string()).describe('Each with its prefix length'),
         dnsNames: z.array(z.string()).nullable().describe('null where they are not known'),
-        attachedBy: z.enum(attachMethods).nullable().describe('null if it has lost its link'),
+        attachedBy: z
+          .enum(attachMethods)
+          .nullable()
+          .describe('sidecar: it shares the link of another container. null if it has lost its link'),
         cutOff: z.boolean().describe('Whether its link is gone, down, or not on the bridge'),
         state: z
           .enum(['running', 'waiting', 'failed'])

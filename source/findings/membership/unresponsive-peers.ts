@@ -7,7 +7,8 @@ import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import { type ConnectionProblemKind, PRINT_HOST_KEYS } from '../../host/connection-problem.ts';
-import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
+import { DOCKER_OUTAGES, dockerOutageOf, isDockerDown } from '../../host/docker-outage.ts';
+import { describeUnitFailure } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked, isHalfStarted, isInstalled, isRunning } from '../../host/peer-state.ts';
@@ -109,17 +110,21 @@ const hasUnitFailed = (peer: Member): boolean => {
 const lacksDocker = ({ state, facts }: Member): boolean =>
   state === 'stopped' && facts !== null && isDockerDown(facts);
 
-const reportStoppedDocker = (context: FindingContext) => {
-  const noDocker = membersWhere(context, lacksDocker);
-  const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
-  return findingAbout(noDocker, {
-    ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: WEAVE_STOPPED }),
-    subject: ['docker', ...noDocker],
-    title: msg`Docker is stopped on ${listHosts(noDocker)}`,
-    because: 'SSH works, but neither Docker nor weave answers.',
-    remedy: adviceWithCommands('Start Docker first, and weave afterwards. Run there:', [START_DOCKER]),
+const reportStoppedDocker = (context: FindingContext) =>
+  [...DOCKER_OUTAGES.values()].flatMap((outage) => {
+    const noDocker = membersWhere(
+      context,
+      (peer) => lacksDocker(peer) && peer.facts !== null && dockerOutageOf(peer.facts) === outage,
+    );
+    const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
+    return findingAbout(noDocker, {
+      ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: WEAVE_STOPPED }),
+      subject: ['docker', ...noDocker],
+      title: msg`Docker ${outage.state} on ${listHosts(noDocker)}`,
+      because: 'SSH works, but neither Docker nor weave answers.',
+      remedy: adviceWithCommands(`${outage.advice} Run there:`, outage.commands),
+    });
   });
-};
 
 const reportFailedUnits = (context: FindingContext) => {
   const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));

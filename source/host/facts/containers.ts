@@ -16,7 +16,7 @@ import { knownFact, unknownFact } from './known.ts';
 
 /** The words of the probe about how a container is attached and restarted. */
 const STATE_WORD =
-  /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|running|starting|created|stopped|stale-socket|no-network|no-data|(?:down|off-bridge):vethw\w{1,10})$/;
+  /^(?:proxy|attach|plugin|sidecar|ok|no|always|unless-stopped|on-failure|running|starting|created|stopped|stale-socket|no-network|no-data|(?:down|off-bridge):vethw\w{1,10})$/;
 
 const BEFORE_WEAVE_DOMAIN = /^.*?(?=(?:\.weave\.local)?$)/s;
 
@@ -40,10 +40,13 @@ export const containers = defineFact({
     'foreign-name': columns(owner, addresses, names),
     exposed: columns(addresses),
     ...allOf(
-      'new-containers unallocated-containers unlinked-confirmed other-containers stopped-containers',
+      'new-containers unallocated-containers unlinked-confirmed other-containers stopped-containers reset-proof-containers',
       eachWord(id),
     ),
-    ...allOf('name-servers host-name exposed-names unlisted-names weave-dns dns-listeners', drop),
+    ...allOf(
+      'name-servers host-name exposed-names unlisted-names weave-dns dns-listeners dns-upstream',
+      drop,
+    ),
     ...allOf('dns-entries dns-entry odd-dns-entry masquerades-known masquerades', drop),
   },
   example: ['containers-known yes'],

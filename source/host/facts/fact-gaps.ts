@@ -40,6 +40,8 @@ const CAUSES: Readonly<Record<ProbeReason, GapCause | 'denied'>> = {
   'links-hidden': 'denied',
   'docker-denied': 'denied',
   'docker-down': 'denied',
+  'docker-failed': 'denied',
+  'docker-masked': 'denied',
   'docker-slow': 'timeout',
   failed: 'failed',
   misprints: 'failed',

@@ -314,6 +314,11 @@ const dns = {
 it.each<[string, State, string]>([
   ['nothing if all comes back as it is', { dns, ...names(ownName, alias) }, ''],
   ['a container that was drained by removing its name', { dns, ...names(alias) }, 'warn names-kept'],
+  [
+    'nothing for a sidecar, which has the host name of its partner',
+    { dns, ...names(ownName), attached: [shop, { ...shop, id: db.id, method: 'sidecar' }] },
+    '',
+  ],
   ['nothing for a container in another domain', { dns: { ...dns, domain: 'example.org' } }, ''],
   ['names that weave does not list', { dns, dnsEntries: undefined }, 'warn names-kept'],
   ['a name with a blank', { dns, ...names(ownName), hasOddNames: true }, 'warn names-kept'],

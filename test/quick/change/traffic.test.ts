@@ -181,9 +181,20 @@ describe('containers', () => {
     const [resetting] = recordedWorld('reset-at-each-start').readings.values();
     const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
     expect(said('preflight', 'containers', context)).toBe(
-      "warn: When the unit resets weave at its restart, 1 container on h2 will lose the weave network: c. Only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.",
+      "warn: When the unit resets weave at its restart, 1 container on h2 will lose the weave network: c. Only those of weave's proxy get it back. Start each on another host first. A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: c.",
     );
   });
+
+  it.each([
+    ['some', [c.id], /must be recreated: n\.$/],
+    ['all', [c.id, n.id], /another host first\.$/],
+  ])(
+    'need not be recreated after a reset if they mount the entry point by name: %s',
+    (_, resetProofIds, end) => {
+      const context = healthy({ hosts: { h2: on([c, n], { resetProofIds }) } });
+      expect(said('preflight', 'containers', context, changeOf('remove-peer', five, 'h2'))).toMatch(end);
+    },
+  );
 
   it('are counted first, however many there are', () => {
     const many = Array.from({ length: 1024 }, (_, at) => container(`c${at}`, { method: 'attach' }));

@@ -535,6 +535,10 @@ const problems: Readonly<Record<string, ClusterView>> = {
       id === 2 ? { ...host, reading: facts({ ...stoppedHost, file: file(all(3)) }) } : host,
     ),
   ),
+  'tcp-refused: Docker has failed': isDown({
+    ...stoppedHost,
+    container: { ...noDocker.container, reason: 'docker-failed' },
+  }),
   'tcp-refused: Docker is stopped': isDown({ ...stoppedHost, ...noDocker }),
   'tcp-refused: weave is not installed': isDown(bareHost),
   'tcp-refused: the host can not be read': view(

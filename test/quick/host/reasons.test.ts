@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isDockerDown } from '../../../source/host/host-facts.ts';
+import { isDockerDown } from '../../../source/host/docker-outage.ts';
 import { HOST_BEGIN, HOST_END, ProbeFields } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { describeOutputLine } from '../../../source/host/reasons.ts';

@@ -68,8 +68,55 @@ const drop = (packets: string, chain = 'FORWARD') =>
   `drop ${packets} 1 iptables ip filter ${chain} ${chain} ${chain.toLowerCase()} - - -A ${chain} -j REJECT`;
 const [refused, lost, missing] = [to('refused yes'), to('lost no'), 'lookup missing 172.17.0.1 172.17.0.2'];
 const twoAddresses = 'lookup found 172.17.0.1 - 10.40.0.1 10.32.9.9';
+const sidecar = container('exporter', { method: 'sidecar', addresses: db.addresses, dnsNames: db.dnsNames });
+
+/** A lookup that ends so, on a host whose weaveDNS forwards to `upstream`. */
+const forwarded = (result: string, upstream?: string[], server = '172.17.0.1'): Site => {
+  const own = ['172.17.0.1'];
+  const dns = {
+    listenAddress: '172.17.0.1:53',
+    domain: 'weave.local',
+    isGivenByProxy: true,
+    localAddresses: own,
+    listeners: own,
+    upstream,
+  };
+  return {
+    lookup: `lookup ${result} ${server} 172.17.0.2`,
+    hosts: { h1: { containers: containersOf([container('app', { nameServers: own })], { dns }) } },
+  };
+};
+const GONE = ['192.0.2.8'];
+
+it.each(['db', '10.40.0.1', 'exporter'])('%s is one source, although db has a sidecar', (word) => {
+  expect(findSource(viewWith(onH2([db, sidecar])), word).container.name).toBe(
+    word === 'exporter' ? word : 'db',
+  );
+});
 
 it.each<[string, string, Site, string, string]>([
+  [
+    'a target with a sidecar',
+    'db:80',
+    { reach: to('open -'), hosts: onH2([db, sidecar]) },
+    'works',
+    'accepts',
+  ],
+  [
+    'a failing upstream',
+    'a.test',
+    forwarded('failed', GONE),
+    'wrong-name',
+    '192.0.2.8 from /etc/resolv.conf',
+  ],
+  ['a silent upstream', 'a.test', forwarded('silent', GONE), 'unexplained', 'Check 192.0.2.8'],
+  ['an upstream without the name', 'a.test', forwarded('missing', GONE), 'wrong-name', 'Check 192.0.2.8'],
+  ['no upstream', 'a.test', forwarded('failed', []), 'wrong-name', 'Add a name server'],
+  ['an unknown upstream', 'a.test', forwarded('failed'), 'wrong-name', '/etc/resolv.conf on h1'],
+  ['systemd-resolved', 'a.test', forwarded('failed', ['127.0.0.53']), 'wrong-name', 'resolvectl'],
+  ["Docker's resolver", 'a.test', forwarded('failed', GONE, '127.0.0.11'), 'wrong-name', '192.0.2.8'],
+  ['another server', 'a.test', forwarded('failed', GONE, '192.0.2.9'), 'unexplained', 'that server'],
+  ['a name that is not forwarded', 'db', forwarded('silent', GONE), 'unexplained', 'that server'],
   ['an open port', 'db:80', { reach: to('open -') }, 'works', 'accepts'],
   ['an answer to pings', 'db', { reach: to('pinged -') }, 'works', 'answers pings'],
   [

@@ -58,6 +58,8 @@ const notRecordedYet: readonly string[] = [
   'port-in-use',
   'address',
   'weave-dns',
+  'dns-upstream',
+  'reset-proof-containers',
   'name-servers',
   'unattached-container',
   'route-source',

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { canRunAsRoot } from '../../../source/change/checks/hosts.ts';
-import { type HostFacts, isDockerDown } from '../../../source/host/host-facts.ts';
+import { dockerOutageOf, isDockerDown } from '../../../source/host/docker-outage.ts';
+import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
@@ -159,6 +160,16 @@ describe('what is unknown', () => {
     expect(read({ stubs: stubs({ systemctl: 'exit 1' }) }).unit).toMatchObject(
       because('systemctl show ended with exit code 1'),
     );
+  });
+
+  it.each([
+    ['ActiveState=inactive', 'is stopped'],
+    ['ActiveState=failed', 'has failed'],
+    ['SubState=auto-restart', 'has failed'],
+    ['LoadState=masked', 'is masked'],
+  ])('is the container if the unit of Docker has %s', (property, state) => {
+    const systemctl = `[ "$2" = docker.service ] && echo ${property}`;
+    expect(dockerOutageOf(read({ stubs: stubs({ docker: 'exit 1', systemctl }) }))?.state).toBe(state);
   });
 
   it.each([

@@ -419,6 +419,33 @@ describe('the containers', () => {
   const web = `${short('a')} web "/w/w nginx -g 'daem…" Up 2 hours`;
   const files = processFiles(895, `0::/system.slice/docker-${id('a')}.scope`);
 
+  it.each([
+    [
+      'shares the address of its partner',
+      7,
+      [{ name: 'exporter', method: 'sidecar', addresses: ['10.32.0.1/12'] }],
+    ],
+    ['of another container is not on the network', 8, []],
+  ])('a sidecar %s', (_, inode, sidecars) => {
+    const { list } = read({
+      links,
+      files,
+      running: [`${web} on=bridge`, `${short('b')} exporter "sh" Up 1 hour on=`],
+      docker: `*State.Pid*) echo '${id('a')} 895'; echo '${id('b')} 896' ;;`,
+      stubs: { ls: `echo "7 $2"; echo "${inode} $3"` },
+    });
+    expect(list?.attached).toMatchObject([{ name: 'web', method: 'proxy' }, ...sidecars]);
+  });
+
+  it.each([
+    ['always w=volume', 'always', [short('a')]],
+    [' w=bind', 'no', undefined],
+  ])('survive a reset only with /w as a volume: %s', (answer, policy, ids) => {
+    const docker = `'ps -aq') echo a ;; *.Mounts*) echo '${id('a')} ${answer}' ;;`;
+    const { list } = read({ links, files, running: [web], docker, options: { attached: true } });
+    expect([list?.attached[0]?.restartPolicy, list?.resetProofIds]).toEqual([policy, ids]);
+  });
+
   it('have their address from /proc, and their names from weaveDNS', () => {
     const names = [
       `${id('a')} 0 web.weave.local. 10.32.0.1`,
@@ -688,6 +715,7 @@ describe('what keeps containers off the network', () => {
         'proc/net/udp':
           'sl local_address\n1: 010011AC:0035 00000000:0000 07\n2: 00000000:1A7F 00000000:0000 07\n',
       },
+      names: ['upstream [192.0.2.8 2001:db8::1]'],
       docker: `*HostConfig.Dns*) echo '${id('a')} 10.0.0.2,172.17.0.1,' ;;`,
     });
     expect(list?.attached).toMatchObject([
@@ -697,6 +725,7 @@ describe('what keeps containers off the network', () => {
       listenAddress: '172.17.0.1:53',
       localAddresses: ['172.17.0.1'],
       listeners: ['172.17.0.1'],
+      upstream: ['192.0.2.8', '2001:db8::1'],
     });
   });
 });

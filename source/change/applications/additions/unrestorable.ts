@@ -1,6 +1,6 @@
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { rangesOverlap } from '../../../host/address.ts';
-import type { HostContainers } from '../../../host/containers.ts';
+import { type HostContainers, hasOwnLink } from '../../../host/containers.ts';
 import { gapIn, type HostGap } from '../../../host/facts/fact-gaps.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
@@ -34,12 +34,14 @@ const unlistedNames: Loss = ({ dns, dnsEntries, hasOddNames }, id) => {
 const drainedContainers: Loss = ({ dns, dnsEntries, attached }, id) => {
   if (!dns?.listenAddress || dnsEntries === undefined) return null;
   const registered = new Set(dnsEntries.map(({ owner, name }) => `${owner} ${name.toLowerCase()}`));
-  const drained = attached.filter(
-    ({ id: container, hostName = '', isNew }) =>
-      !isNew &&
-      hostName.endsWith(`.${dns.domain}`) &&
-      !registered.has(`${container} ${hostName.toLowerCase()}`),
-  );
+  const drained = attached
+    .filter(hasOwnLink)
+    .filter(
+      ({ id: container, hostName = '', isNew }) =>
+        !isNew &&
+        hostName.endsWith(`.${dns.domain}`) &&
+        !registered.has(`${container} ${hostName.toLowerCase()}`),
+    );
   if (drained.length === 0) return null;
   const names = listSome(
     drained.map(({ hostName = '', name }) => `${hostName} (${name})`),

@@ -1,5 +1,6 @@
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
-import { hasDataVolume, isDockerDown, START_DOCKER } from '../../../host/host-facts.ts';
+import { dockerOutageOf } from '../../../host/docker-outage.ts';
+import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { countOwnedAddresses, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
 import type { SavedState } from '../../saved-state.ts';
@@ -92,9 +93,10 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
   hostCheck(id, 'ring-kept', msg`${hostRef(id)} keeps its weave data`, (facts, context) => {
     const hasData = hasDataVolume(facts);
     if (hasData) return null;
-    if (isDockerDown(facts)) {
+    const outage = dockerOutageOf(facts);
+    if (outage) {
       const because = msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`;
-      return withCommands(inconclusive(because), id, [START_DOCKER]);
+      return withCommands(inconclusive(because), id, outage.commands);
     }
     if (hasData === undefined)
       return inconclusive(msg`Whether ${hostRef(id)} has its weave data (weavedb) is not known.`);

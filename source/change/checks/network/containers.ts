@@ -3,7 +3,8 @@ import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findDependents } from '../../../host/applications/dependents.ts';
 import { isUp } from '../../../host/applications/units.ts';
 import type { Container } from '../../../host/containers.ts';
-import { countContainers } from '../../../host/containers.ts';
+import { countContainers, survivesReset } from '../../../host/containers.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
 import { applicationsOn, containerStatesOn, unitOn } from '../../applications/running.ts';
@@ -121,14 +122,25 @@ function describeLoss(context: CheckContext, hosts: readonly HostAddress[]): Mes
   return msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network: ${names}`;
 }
 
+/** Names the containers that lose their entry point in a reset, in a sentence to append. Empty if there are none. */
+function describeUnstartable(context: CheckContext, hosts: readonly HostAddress[]): string {
+  const names = factsOfHosts(context, hosts).flatMap(({ containers }) => {
+    const listing = knownValue(containers);
+    return (listing?.attached ?? [])
+      .filter(({ id, method }) => method === 'proxy' && !survivesReset(listing, id))
+      .map(({ name }) => name);
+  });
+  return names.length > 0
+    ? ` A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: ${listSome(names)}.`
+    : '';
+}
+
 const lossByResettingUnit: ContainerRisk = (context, hosts) => {
-  const loss = describeLoss(
-    context,
-    hosts.filter((id) => unitResetsWeave(context, id)),
-  );
+  const resetting = hosts.filter((id) => unitResetsWeave(context, id));
+  const loss = describeLoss(context, resetting);
   return (
     loss &&
-    msg`When the unit resets weave at its restart, ${loss}. Only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.`
+    msg`When the unit resets weave at its restart, ${loss}. Only those of weave's proxy get it back. Start each on another host first.${describeUnstartable(context, resetting)}`
   );
 };
 
@@ -146,14 +158,9 @@ const lossByReboot: ContainerRisk = (context, hosts) => {
 const lossByReset: ContainerRisk = (context, hosts) => {
   const loss = describeLoss(context, hosts);
   const { containers } = describeContainers(context, hosts);
-  const proxied = containers.filter(({ method }) => method === 'proxy').map(({ name }) => name);
-  const proxyNote =
-    proxied.length > 0
-      ? ` A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: ${listSome(proxied)}.`
-      : '';
   return (
     loss &&
-    msg`When weave is reset, ${loss}. Start ${containers.length === 1 ? 'it' : 'them'} on another host first.${proxyNote}`
+    msg`When weave is reset, ${loss}. Start ${containers.length === 1 ? 'it' : 'them'} on another host first.${describeUnstartable(context, hosts)}`
   );
 };
 

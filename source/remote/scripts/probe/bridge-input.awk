@@ -21,6 +21,8 @@
 #   names[ID], removed_names[ID]    its names in weaveDNS
 #   entries["OWNER ADDRESS NAME"]   the address of each name in weaveDNS
 #   by_plugin, by_proxy             sets of ids: how the container was attached
+#   lacks_network                   the set of ids that have no network in Docker
+#   namespace_of[ID]                its network namespace; read only if some container lacks a network
 #   is_new, is_starting             sets of ids: up for less than a minute; for less than 5 s
 #   is_in_use                       the set of addresses that a container has, or that weave has allocated here
 #   policy[ID]                      Docker's restart policy, also of stopped containers
@@ -121,6 +123,8 @@ $1 == "@" {
 }
 section == "links" { read_link() }
 
+# The servers to which weaveDNS forwards: `upstream [ADDRESS...]`.
+section == "names" && /^upstream \[.*\]$/ { print "= dns-upstream -", substr($0, 11, length($0) - 11); next }
 # A name in weaveDNS: `OWNER TOMBSTONE NAME ADDRESS`. TOMBSTONE is 0 unless the name was removed.
 section == "names" && NF == 4 && $3 ~ /.\.$/ {
   id = short_id($1)
@@ -141,14 +145,22 @@ section ~ /transports$/ && match($0, /->\[[^(]+/) {
 }
 
 # Details of containers and networks. A line is `CONTAINER HOST-NAME` in host-names, `CONTAINER LINK MAC ...` in macs,
-# `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY` in policies.
+# `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY [w=TYPE]` in policies, with the type of its mount at /w.
 section == "host-names" && NF == 2 && ((short_id($1) in names) || $2 ~ /\../) { print "= host-name", short_id($1), $2 }
 section == "macs" && NF >= 3 { macs[short_id($1)] = add_to_list(macs[short_id($1)], $3) }
 section == "allocated" { read_allocations() }
 section == "networks" { plugin_networks[$1] = 1 }
 section == "endpoints" && NF == 3 { read_endpoint() }
 section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add_to_list(addresses[$1], $at) }
-section == "policies" { policy[short_id($1)] = or_else($2, "no") }
+section == "policies" {
+  if ($NF == "w=volume" && length(reset_proof) < 13 * MAX_IDS) reset_proof = reset_proof " " short_id($1)
+  sub(/ w=.*/, "")
+  policy[short_id($1)] = or_else($2, "no")
+}
+
+# A line is `CONTAINER PID` in processes, and `INODE /proc/PID/net/dev` in namespaces.
+section == "processes" { container_with[proc "/" $2 "/net/dev"] = short_id($1) }
+section == "namespaces" && ($2 in container_with) { namespace_of[container_with[$2]] = $1 }
 
 # A line of `docker ps -a`: id, names, quoted command, status and networks.
 section == "running" && $1 ~ /^[0-9a-f]+$/ {
@@ -159,6 +171,7 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
   running[++total] = $1
   name_of[$1] = listed_name
   if (listed_name == router) router_id = $1
+  if ($NF == "on=") lacks_network[$1] = 1
 
   # The status follows the closing quote. Weave's proxy puts /w/w before the command.
   if ($0 ~ /" Up [^"]*second[^"]*$/) is_new[$1] = 1

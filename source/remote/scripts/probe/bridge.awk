@@ -24,6 +24,8 @@
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
 #              other-containers ID...                    they run without weave
 #              stopped-containers ID...
+#              reset-proof-containers ID...              for a change: they mount the proxy's /w as a volume
+#              dns-upstream - ADDRESS...                 the servers to which weaveDNS forwards
 #              unlisted-containers COUNT                 the attached ones beyond the first 1024
 #              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on
 #                                                        this host
@@ -51,7 +53,7 @@ BEGIN {
 
 # Whether a container has an address that weave has not allocated for it.
 function has_unallocated(id,  item, count) {
-  if (id in by_plugin || !known["allocated"]) return 0
+  if (id in by_plugin || id in is_sidecar || !known["allocated"]) return 0
   for (count = split(addresses[id], item, ","); count > 0; count--) {
     # Compare without the prefix length: search the list for `,10.32.0.7/`.
     sub(/\/.*/, "/", item[count])
@@ -67,6 +69,7 @@ function print_container(id,  method, is_doubtful, kind) {
   if (id in is_new) new_ids = new_ids " " id
   if (id in is_new && has_unallocated(id)) unallocated = unallocated " " id
   if (id in by_plugin) method = "plugin"
+  else if (id in is_sidecar) method = "sidecar"
   else if (id in by_proxy) method = "proxy"
   else method = "attach"
   # A state with a colon is `FAULT:NAME`. The line then begins as a request instead of a fact, if the container is new.
@@ -123,6 +126,19 @@ function why_containers_unknown() {
   return ""
 }
 
+# Fills the set `is_sidecar` with the containers that use the link of another, and gives them its addresses.
+function find_sidecars(  at, id, linked_in) {
+  for (id in namespace_of) if (link[id] != "") linked_in[namespace_of[id]] = id
+  for (at = 1; at <= total; at++) {
+    id = running[at]
+    if (link[id] != "") continue
+    if (namespace_of[id] in linked_in) addresses[id] = addresses[linked_in[namespace_of[id]]]
+    # `weave ps` also finds one whose partner has ended.
+    else if (!(id in lacks_network)) continue
+    is_sidecar[id] = 1
+  }
+}
+
 # Prints the running containers. Counts them in `attached`, or lists their ids in `others` and `unlinked`.
 function print_running(  at, id) {
   for (at = 1; at <= total; at++) {
@@ -158,6 +174,7 @@ END {
     exit
   }
   print "= containers-known yes"
+  find_sidecars()
   print_running()
 
   # Stopped containers have a `policy` but no `name_of`. An id and its blank take 13 characters of the list.
@@ -173,6 +190,7 @@ END {
   if (attached > MAX_PORTS) print "= unlisted-containers", attached - MAX_PORTS
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
+  if (reset_proof != "") print "= reset-proof-containers" reset_proof
   if (has_unlisted_names) print "= unlisted-names yes"
   if ("weave:expose" in names) print "= exposed-names", names["weave:expose"]
   if (new_ids != "") print "= new-containers" new_ids

@@ -113,7 +113,19 @@ list_links_and_containers() {
   case $extras in *attached*) list_container_details ;; esac
   echo '@ running'
   # Ask Docker only if it has answered before.
-  if [ -n "$state" ] || [ -n "$listed" ]; then $docker ps --format "$RUNNING_FORMAT" -a && echo '@ running-known'; fi
+  [ -n "$state$listed" ] && listing=$($docker ps --format "$RUNNING_FORMAT" -a) || return
+  printf '%s\n@ running-known\n' "$listing"
+  # A sidecar, which runs in the network namespace of another container, has no network in Docker.
+  if contains "$listing$nl" " on=$nl"; then list_namespaces; fi
+}
+
+# Prints the process of each container, and the inode of its /proc/PID/net/dev. That inode identifies the network
+# namespace, and unlike /proc/PID/ns/net it needs no root.
+list_namespaces() {
+  processes=$(inspect_briefly "$PROCESS_FORMAT" $($docker ps -q))
+  printf '@ processes\n%s\n@ namespaces\n' "$processes"
+  set -- $(printf '%s\n' "$processes" | while read -r _ pid; do echo "$root/proc/$pid/net/dev"; done)
+  $as_root ls -i "$@"
 }
 
 # Prints the further input of bridge.awk while a link has fallen back from fast datapath to the slower sleeve: since

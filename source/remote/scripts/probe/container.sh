@@ -64,8 +64,18 @@ emit_container() {
     else emit container-absent yes; fi
   elif [ -z "$sudo" ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ]; then
     emit_unknown container docker-denied
-  else emit_unknown container docker-down; fi
+  else emit_docker_down; fi
   emit_platform
+}
+
+# Prints why Docker doesn't answer, as far as its unit tells.
+emit_docker_down() {
+  case $($timeout systemctl show docker.service -p LoadState,ActiveState,SubState) in
+  *LoadState=masked*) emit_unknown container docker-masked ;;
+  *ActiveState=failed* | *SubState=auto-restart* | *LoadState=bad-setting* | *LoadState=error*)
+    emit_unknown container docker-failed ;;
+  *) emit_unknown container docker-down ;;
+  esac
 }
 
 # has_container NAME: whether it is in $containers.
