@@ -4,7 +4,7 @@ import { BOOT_TARGETS, DEPENDENCIES } from '../host/applications/units.ts';
 const UNIT_PROPERTIES = [
   ...['Id', 'LoadState', 'ActiveState', 'SubState', 'UnitFileState', 'Result', 'ExecMainStatus', 'NRestarts'],
   ...['Type', 'RemainAfterExit', 'Restart', 'StopWhenUnneeded', 'Transient', 'After', 'Job'],
-  ...['ActiveEnterTimestamp', 'InactiveEnterTimestamp'],
+  ...['ActiveEnterTimestamp', 'InactiveEnterTimestamp', 'RefuseManualStart'],
   ...['ExecStartPre', 'ExecStart', 'ExecStartPost', 'ExecStop', 'ExecStopPost', 'WorkingDirectory'],
   ...new Set(Object.values(DEPENDENCIES).flat()),
 ];

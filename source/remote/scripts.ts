@@ -17,6 +17,7 @@ import jobRun from './scripts/job/run.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
+import libFlush from './scripts/lib/flush.sh' with { type: 'text' };
 import libHookDrain from './scripts/lib/hook-drain.sh' with { type: 'text' };
 import libHookFiles from './scripts/lib/hook-files.sh' with { type: 'text' };
 import libHookRun from './scripts/lib/hook-run.sh' with { type: 'text' };
@@ -128,6 +129,7 @@ const includes = {
   'lib/hook-run.sh': libHookRun,
   'lib/hook-setup.sh': libHookSetup,
   'lib/in-scope.sh': libInScope,
+  'lib/flush.sh': libFlush,
   'lib/in-weave.sh': libInWeave,
   'lib/lock-checksum.sh': libLockChecksum,
   'lib/lock-folder.sh': libLockFolder,

@@ -21,6 +21,7 @@ import {
   warn,
   withCommands,
 } from '../checks/check.ts';
+import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { commandOf, hostAddresses, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
 import { DISABLE_STEP_ID } from '../steps/unit.ts';
@@ -157,6 +158,18 @@ function unitsGap(context: CheckContext, host: HostAddress): CheckIssue {
   return whole ? gapIssue(context, host, 'units', whole.known ? whole.value.graph : whole) : null;
 }
 
+/** The first systemd with `systemd-run --no-block`, by which the host starts a unit that refuses a manual start. */
+const INDIRECT_START_SINCE = 220;
+
+const refusedStartIssue = (context: CheckContext, id: HostAddress, units: string): CheckIssue =>
+  checkFact(context, id, 'systemd', (version) =>
+    version >= INDIRECT_START_SINCE
+      ? null
+      : warn(
+          msg`These units on ${hostRef(id)} stop with weave and will stay stopped, because they have RefuseManualStart=yes and systemd ${version} is too old to start them in another way: ${units}. Once weave is back, start the unit or target that wants them.`,
+        ),
+  );
+
 function restartIssues(
   context: CheckContext,
   host: HostConfig,
@@ -172,7 +185,11 @@ function restartIssues(
     );
   const transient = list(runningDependents(facts).filter(({ isTransient }) => isTransient));
   const owed = list(owedUnits(context, id, change));
+  const refusing = list(
+    runningDependents(facts).filter((unit) => unit.refusesManualStart && !isFinishedWork(unit)),
+  );
   return [
+    refusing === '' ? null : refusedStartIssue(context, id, refusing),
     transient === ''
       ? null
       : warn(

@@ -34,6 +34,7 @@ export type RelatedUnit = Readonly<Record<keyof typeof DEPENDENCIES | 'after', r
   readonly runsContainers: boolean;
   readonly stopsWhenUnneeded: boolean;
   readonly isTransient: boolean;
+  readonly refusesManualStart: boolean;
   /** Whether a start or stop waits in systemd's queue. */
   readonly isQueued: boolean;
   /** The value of `Restart=`, and how often it has applied. */
@@ -86,6 +87,7 @@ function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUni
     hasStopCommand: word('HasStop') === 'yes',
     runsContainers: word('RunsContainers') === 'yes',
     stopsWhenUnneeded: word('StopWhenUnneeded') === 'yes',
+    refusesManualStart: word('RefuseManualStart') === 'yes',
     isTransient: word('Transient') === 'yes',
     isQueued: /^[1-9]/.test(word('Job')),
     restart: word('Restart') || 'no',

@@ -122,6 +122,16 @@ describe('the plan', () => {
   const target = [weave('RequiredBy=site.target'), unit('site.target', 'UnitFileState=enabled')];
   const page = (change: typeof restart, lines: Lines) => planPage(change, contextAt(0, lines)).join('\n');
 
+  it.each([
+    [219, true],
+    [237, false],
+  ])('with systemd %i, warns of a unit that refuses a manual start: %s', (value, warns) => {
+    const context = withFacts(contextAt(0, shop('RefuseManualStart=yes')), 'h2', {
+      systemd: { known: true, value },
+    });
+    expect(/warning: .*stay stopped.*shop.service/.test(planPage(restart, context).join('\n'))).toBe(warns);
+  });
+
   it.each<[string, typeof restart, Lines, RegExp]>([
     [
       'the units that stop',

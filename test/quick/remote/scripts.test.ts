@@ -141,3 +141,9 @@ it("gives nsenter in weave's image no process, since the busybox of weave 2.5 ca
       .match(/busybox nsenter.* -t .*/g),
   ).toBeNull();
 });
+
+it('no script gives sync a file, since an old one then flushes every file system', () => {
+  expect(Object.entries(scripts).flatMap(([name, text]) => (/\bsync ["$-]/.test(text) ? name : []))).toEqual(
+    [],
+  );
+});

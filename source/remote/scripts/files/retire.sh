@@ -9,6 +9,7 @@ file=$1 id=$2 mode=
 backup_kind=${3-}
 
 . ./lib/edit.sh
+. ./lib/flush.sh
 
 exec </dev/null
 # Refuses unless the file's sha256 is $base, from the input. Sets $real (after symlinks), its $dir, and $backup.
@@ -17,4 +18,4 @@ check_file
 # Don't overwrite a backup from an earlier step of this change.
 [ ! -e "$backup" ] || backup=$backup.retired
 mv -- "$real" "$backup" 2>/dev/null || refuse 65 read-only "$real"
-sync -- "$dir" 2>/dev/null || sync || :
+flush "$backup" || :

@@ -2,6 +2,8 @@
 #
 # Needs: $state.
 
+. ./lib/flush.sh
+
 # keep NAME TEXT: replaces $state/NAME in one rename, or deletes it if the text is empty.
 # The new file is read back first, since a write to a full disk may look successful.
 keep() (
@@ -11,7 +13,7 @@ keep() (
   umask 077
   printf '%s\n' "$1" 2>/dev/null >"$new"
   if ! { [ -f "$new" ] && [ "$(cat -- "$new")" = "$1" ]; }; then rm -f -- "$new"; exit 1; fi
-  sync -- "$new" 2>/dev/null || sync
+  flush "$new"
   mv -f -- "$new" "$file" || exit
-  sync -- "$state" 2>/dev/null || sync
+  flush "$file"
 )

@@ -6,6 +6,7 @@
 # Sets:       $old, the content of the file.
 # Exit code:  78 if the file can't be written, or the marks don't allow to go on. The file is then unchanged.
 
+. ./lib/flush.sh
 . ./lib/reason.sh
 
 exec </dev/null
@@ -23,9 +24,9 @@ print_lines() { [ -z "$1" ] || printf '%s\n' "$1"; }
 save() {
   print_lines "$text" 2>/dev/null >"$new"
   [ -f "$new" ] && [ "$(cat -- "$new")" = "$text" ] || fail
-  sync -- "$new" 2>/dev/null || sync
+  flush "$new"
   mv -f -- "$new" "$file" || fail
-  sync -- "$state" 2>/dev/null || sync
+  flush "$file"
 }
 
 old=

@@ -10,6 +10,7 @@
 #        $base, and `digest` prints a sha256.
 
 . ./lib/edit.sh
+. ./lib/flush.sh
 
 # attributes FILE: prints mode, owner and group.
 # shellcheck disable=SC2012 # No names are read from ls.
@@ -41,7 +42,7 @@ create_new() {
 
 # Keeps the real file as $backup, renames $new over the real file, and reads that back.
 swap_in_new() {
-  sync -- "$new" 2>/dev/null || sync
+  flush "$new"
   is_unchanged || refuse 65 file-changed "$file"
   want=$(digest <"$new")
   # Nothing is to be done if content and attributes are already right.
@@ -59,7 +60,7 @@ swap_in_new() {
   # From here on, the file may have been replaced.
   trap "exit 70" HUP INT TERM
   mv -f -- "$new" "$real" 2>/dev/null || { [ -z "$made" ] || rm -f -- "$made"; refuse 65 read-only "$real"; }
-  sync -- "$dir" 2>/dev/null || sync
+  flush "$real"
   [ "$(digest <"$real")" = "$want" ] || refuse 70 read-back-differs "$backup"
 }
 

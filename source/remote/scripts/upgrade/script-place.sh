@@ -8,6 +8,7 @@
 file=$1 sha256=$2 address=$3 kept=$4
 
 # These define `refuse CODE REASON [DATA]`, which exits, `has_sha256`, the command prefix $timeout, and `download URL`.
+. ./lib/flush.sh
 . ./lib/upgrade.sh
 . ./lib/time-limit.sh
 . ./lib/download.sh
@@ -39,4 +40,4 @@ if [ -n "$kept" ] && [ -e "$file" ] && [ ! -e "$kept" ]; then
   why=$(ln -- "$file" "$kept" 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi
 chmod 755 "$draft" && mv -f -- "$draft" "$file" || exit 78
-sync "$file" 2>/dev/null || :
+flush "$file" || :
