@@ -1,11 +1,14 @@
 import packageJson from '../../../package.json' with { type: 'json' };
 import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
+import { hasPart } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { PlanContent } from './plan-schema.ts';
 import { createWarningKey } from './warning-key.ts';
 
 // Before a reviewed plan file is applied, the plan is made again from the hosts, and the two are compared here. Checks
-// and steps that are marked `varies` depend on the moment, such as on running containers, and are left out.
+// and steps that are marked `varies` depend on the moment, such as on running containers, and are left out. Such
+// steps do count if another release has made the plan.
 
 /** A plan from a file, with the release that made it. */
 type Reviewed = PlanContent & { readonly version?: string };
@@ -118,13 +121,21 @@ const hostDifferences = (on: string, before?: Host, now?: Host): readonly Differ
 const isOfThisRelease = ({ version = packageJson.version }: Reviewed): boolean =>
   version === packageJson.version;
 
+/** Returns the text of a check with commands that lead to this cluster. A plan has none of one machine's options. */
+export const checkText = ({ text, parts }: Check, clusterOptions: string | undefined): string =>
+  parts && hasPart({ parts }, 'command') ? render({ parts }, { clusterOptions, isShown: true }) : text;
+
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
 /** The checks that warned in plans up to 0.6.0 of what may be an expected line now. */
 const NOW_EXPECTED = ['observers'];
 
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
-const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): readonly Difference[] => {
+const checkDifferences = (
+  reviewed: Reviewed,
+  { checks: now }: PlanContent,
+  clusterOptions?: string,
+): readonly Difference[] => {
   const before = reviewed.checks.filter(
     ({ id }) => !NOW_EXPECTED.includes(id) || now.some((check) => check.id === id),
   );
@@ -135,7 +146,11 @@ const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): rea
     const notPassing = onlyInFirst(some, others, keyOf).filter(
       ({ level, varies }) => level !== 'pass' && !varies,
     );
-    const lines = [...new Set(notPassing.map(({ level, text }) => `${checkLabels[level]}: ${text}`))];
+    const lines = [
+      ...new Set(
+        notPassing.map((check) => `${checkLabels[check.level]}: ${checkText(check, clusterOptions)}`),
+      ),
+    ];
     return lines.length === 0 ? [] : [{ what, lines }];
   };
   return [...onlyIn(now, before, 'The checks now say'), ...onlyIn(before, now, 'The checks no longer say')];
@@ -182,7 +197,8 @@ const isRestated = (before: Step, now: Step): boolean =>
 
 const stepDifferences = (isSameRelease: boolean, before?: Step, now?: Step): readonly Difference[] => {
   // The current step decides, so that an edited plan file can't exempt a step from the comparison.
-  if ((now ?? before)?.varies) return [];
+  // Between releases, there is no telling whether the applications have changed, or what is done for them.
+  if (isSameRelease && (now ?? before)?.varies) return [];
   if (!before || !now) {
     const step = now ?? before;
     // Checks come and go with the steps that they prove.
@@ -200,7 +216,11 @@ const stepDifferences = (isSameRelease: boolean, before?: Step, now?: Step): rea
  * Describes how the plan of this moment differs from a reviewed one, as lines to show; none if the reviewed
  * plan holds. Hosts, checks and steps are matched by their ids, so their order is no difference.
  */
-export const planDifferences = (before: Reviewed, now: PlanContent): readonly string[] => {
+export const planDifferences = (
+  before: Reviewed,
+  now: PlanContent,
+  clusterOptions?: string,
+): readonly string[] => {
   const names = new Map<string, string>();
   for (const { name, address } of [...before.hosts, ...now.hosts]) {
     if (name !== address) names.set(address, `${name} (${address})`);
@@ -210,7 +230,7 @@ export const planDifferences = (before: Reviewed, now: PlanContent): readonly st
   const all: readonly Difference[] = [
     ...compareLines({ what: 'The kind of change differs' }, [before.procedure], [now.procedure]),
     ...hosts.flatMap(({ key, planned, current }) => hostDifferences(key, planned, current)),
-    ...checkDifferences(before, now),
+    ...checkDifferences(before, now, clusterOptions),
     ...steps.flatMap(({ planned, current }) => stepDifferences(isOfThisRelease(before), planned, current)),
   ];
   // Equal differences share one heading, which lists their hosts or steps.

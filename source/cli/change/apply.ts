@@ -2,7 +2,7 @@ import { Command, CommanderError } from 'commander';
 import { clean } from '../../base/text/clean.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { planContent } from '../../change/review/plan-content.ts';
-import { planDifferences } from '../../change/review/plan-differences.ts';
+import { checkText, planDifferences } from '../../change/review/plan-differences.ts';
 import type { PlanDocument } from '../../change/review/plan-schema.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { loadPlan } from '../../disk/plan-file.ts';
@@ -159,11 +159,14 @@ const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, o
         lines: [`The plan can't be compared, because no host answers. ${why}`],
       };
     }
-    const differences = planDifferences(plan, currentPlan);
+    const differences = planDifferences(plan, currentPlan, context.view.naming);
     if (differences.length > 0) return stale(differences);
     if (!currentPlan.blocked) return { code: exitCode.done, holds: true, lines: ['The plan still holds.'] };
     const blocks = currentPlan.checks.filter(({ level }) => level === 'block' || level === 'unknown');
-    const lines = ['The plan is the same, and is still blocked:', ...blocks.map(({ text }) => `  ${text}`)];
+    const lines = [
+      'The plan is the same, and is still blocked:',
+      ...blocks.map((check) => `  ${checkText(check, context.view.naming)}`),
+    ];
     return { code: exitCode.degraded, holds: true, lines };
   }).catch((error: unknown) => {
     // The request was possible when it was planned, so a refusal is a difference, too.

@@ -52,7 +52,11 @@ const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Pro
     const check = checkCluster(path, entry, options).finally(() => pendingNames.delete(entry.name));
     if (timeLimit === undefined) return check;
     return withinTimeLimit(timeLimit, check, {
-      summary: summarizeTimeout(entry.name, timeLimit),
+      summary: summarizeTimeout(
+        entry.name,
+        timeLimit,
+        formatCommandLine(['status'], { ...options, cluster: entry.name }),
+      ),
       status: null,
     });
   });

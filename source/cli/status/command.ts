@@ -133,7 +133,11 @@ const runNagiosPlugin = async (given: Options): Promise<number> => {
     };
   };
   const checked = await withinTimeLimit(timeLimit, check(), null);
-  return printPluginResult(checkResult([checked ?? { summary: summarizeTimeout(name, timeLimit) }]));
+  const command = formatCommandLine(
+    given.target ? ['status', given.target] : ['status'],
+    given.target ? typedOptions(given) : given,
+  );
+  return printPluginResult(checkResult([checked ?? { summary: summarizeTimeout(name, timeLimit, command) }]));
 };
 
 /** Runs `status`. It checks once, except with `--watch`, or by default for text in a terminal. */

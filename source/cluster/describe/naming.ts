@@ -1,3 +1,4 @@
+import { type Message, shellRef } from '../../base/text/message.ts';
 import type { Inventory } from '../../host/inventory.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 
@@ -15,3 +16,10 @@ export function currentNaming(
   const other = peers.find(({ host }) => host.poll?.kind === 'report');
   return other ? entry.naming(other.host.peer.host) : naming;
 }
+
+/** The option `--config` with its quoted value. It comes first among the options that select a cluster. */
+const CONFIG_OPTION = /^--config (?:'[^']*'|\\.|[^\s'])+/;
+
+/** Returns the command that edits the config in use. It accepts none of the cluster's other options. */
+export const editConfigCommand = ({ naming = '' }: Pick<ClusterView, 'naming'>): Message =>
+  shellRef(['weave-console config edit', ...(CONFIG_OPTION.exec(naming) ?? [])].join(' '));

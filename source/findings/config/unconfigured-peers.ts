@@ -1,6 +1,7 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { doubtAboutUnmatchedEntries } from '../../cluster/describe/identity.ts';
+import { editConfigCommand } from '../../cluster/describe/naming.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { FindingContext, RawFinding } from '../finding.ts';
@@ -38,7 +39,7 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
     ? ` ${connected} of ${configured} peers are linked, ${majority} needed.`
     : '';
   const doubt = doubtAboutUnmatchedEntries(context, `add ${it} to the config here`);
-  const advice = doubt ?? `Add ${it} to the config here, which weave-console config edit opens.`;
+  const advice = doubt ?? msg`Add ${it} to the config here, which ${editConfigCommand(context)} opens.`;
   // No other finding shows a dead peer that owns nothing, and that nobody dials, as after an add by hand.
   const mayBeDown = doubt !== null && context.reports.every(({ report }) => report.peers.length < configured);
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';

@@ -29,5 +29,5 @@ export const differencesFromReview = async (
   plan.send({ kind: 'pause' });
   // A saved plan has the full names of hosts.
   const view = { ...context.view, labels: undefined };
-  return planDifferences(reviewed, planContent(procedure, { ...context, view }));
+  return planDifferences(reviewed, planContent(procedure, { ...context, view }), context.view.naming);
 };

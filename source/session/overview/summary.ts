@@ -75,9 +75,9 @@ export const summarizeProblem = (name: string, problem: string): ClusterSummary 
   summarizeUnknown(name, 'bad-config', 'not checked: its config is wrong', problem.split('\n'));
 
 /** Returns the summary of a cluster whose check was given up after this many seconds. */
-export const summarizeTimeout = (name: string, seconds: number): ClusterSummary =>
+export const summarizeTimeout = (name: string, seconds: number, statusCommand: string): ClusterSummary =>
   summarizeUnknown(name, 'no-answer', `no result within ${seconds}s`, [
-    'Run weave-console status to see which host is slow, or raise --time-limit.',
+    `Run ${statusCommand} to see which host is slow, or raise --time-limit.`,
   ]);
 
 const lockState = (lock: LockView | null) => (lock === null ? undefined : lockDocument(lock).state);

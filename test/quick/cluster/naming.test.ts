@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { render } from '../../../source/base/text/render.ts';
 import { impossibleReason } from '../../../source/change/planning.ts';
+import { formatClusterOptions } from '../../../source/cli/options.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
-import { currentNaming } from '../../../source/cluster/describe/naming.ts';
+import { currentNaming, editConfigCommand } from '../../../source/cluster/describe/naming.ts';
 import { hostState, silent, withLook } from '../../support/cluster/host-state.ts';
 import { address, hosts } from '../../support/cluster/mesh.ts';
 
@@ -28,4 +30,13 @@ describe('a cluster that was opened by one host', () => {
       "10.0.0.1 doesn't answer, and no other peer is known here. Name a peer that is up: --peers HOST.",
     );
   });
+});
+
+it.each([
+  ['no option for the default file', undefined, ''],
+  ['the file in use', 'prod.json', ' --config prod.json'],
+  ['a file that needs quotes', "jo's prod.json", " --config 'jo'\\''s prod.json'"],
+])('the advice to edit the config has %s', (_, config, option) => {
+  const naming = formatClusterOptions({ cluster: 'prod', user: 'ops', config });
+  expect(render(editConfigCommand({ naming }))).toBe(`weave-console config edit${option}`);
 });

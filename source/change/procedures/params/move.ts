@@ -1,6 +1,8 @@
 import { listNames } from '../../../base/text/formatting.ts';
+import { msg } from '../../../base/text/message.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
+import { editConfigCommand } from '../../../cluster/describe/naming.ts';
 import { hostDisplayName } from '../../../cluster/describe/peer-status.ts';
 import { ownAddressesOf } from '../../../cluster/members/cluster-address.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
@@ -109,13 +111,13 @@ function requireConfigEntry(view: ClusterView, id: HostAddress, { from, to }: Ad
   const entry = allHosts(view).find(({ peer }) => peer.address === id || peer.address === from)?.peer;
   if (entry === undefined)
     throw new UsageProblem(
-      `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
+      msg`The config has neither ${from} nor ${to}. Add ${to} first: ${editConfigCommand(view)}`,
     );
   const isRewrittenByMove = entry.address === from;
   const sshGoesToOldAddress = entry.host === from;
   if (sshGoesToOldAddress && !isRewrittenByMove) {
-    const advice = 'Correct that first, in your ssh_config or with: weave-console config edit';
-    throw new UsageProblem(`SSH reaches ${id} at its old address ${from}. ${advice}`);
+    const advice = msg`Correct that first, in your ssh_config or with: ${editConfigCommand(view)}`;
+    throw new UsageProblem(msg`SSH reaches ${id} at its old address ${from}. ${advice}`);
   }
 }
 

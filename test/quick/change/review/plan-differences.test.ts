@@ -1,6 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { allHostRefs, type Message, msg, partsOf } from '../../../../source/base/text/message.ts';
+import {
+  allHostRefs,
+  consoleCommand,
+  type Message,
+  msg,
+  partsOf,
+} from '../../../../source/base/text/message.ts';
 import { render } from '../../../../source/base/text/render.ts';
 import { plannedRun } from '../../../../source/change/describe/plan.ts';
 import { allSteps } from '../../../../source/change/engine/run-update.ts';
@@ -67,6 +73,45 @@ it('an edit of files that changes what a plan would do is a difference', () => {
 });
 
 const { plan } = planWith(changes[2], () => [PEERS]);
+
+describe('the step that restores applications', () => {
+  const restoring = (says: string | null) => ({
+    ...plan,
+    steps: plan.steps.flatMap((step) => {
+      if (step.id !== 'start' || says === null) return step;
+      return [
+        step,
+        { ...step, id: 'restore', varies: true, commands: step.commands.map((one) => ({ ...one, says })) },
+      ];
+    }),
+  });
+  const [names, units] = ['weave dns-add web', 'systemctl start shop.service'];
+
+  it.each([
+    ['may change within one release', undefined, names, units, true],
+    ['holds in another release that does the same', '0.6.0', names, names, true],
+    ['differs in a release that runs other commands', '0.6.0', names, units, false],
+    ['differs in a release that adds it', '0.6.0', null, units, false],
+    ['differs in a release that lacks it', '9.0.0', units, null, false],
+  ])('%s', (_, version, before, now, holds) => {
+    expect(planDifferences({ ...restoring(before), version }, restoring(now)).length === 0).toBe(holds);
+  });
+});
+
+it('gives the advice of a check with the options of the cluster', () => {
+  const parts = partsOf(msg`Run ${consoleCommand('sync')}`);
+  const check = {
+    id: 'a',
+    level: 'block' as const,
+    text: render({ parts }),
+    parts,
+    details: [],
+    varies: false,
+  };
+  expect(planDifferences(plan, { ...plan, checks: [check] }, '--config a.json')).toContain(
+    '  blocked: Run weave-console sync --config a.json',
+  );
+});
 
 it('shows only the first of very many differences', () => {
   const files = [{ path: '/etc/other', lines: Array.from({ length: 150_000 }, (_, at) => `A=${at}`) }];
