@@ -74,16 +74,21 @@ export type PathDetails = {
   readonly misprintsRules?: true;
   /** A checksum of all rules, by which a change of them is noticed. */
   readonly rulesDigest?: string;
-  /**
-   * The entries of the kernel's connection tracking table, and its limit; null if the kernel doesn't track connections.
-   */
-  readonly conntrack: { readonly count: number; readonly max: number } | null;
 };
+
+/** The entries of the kernel's connection tracking table, and its limit. A limit of 0 is none. */
+export type Conntrack = { readonly count: number; readonly max: number };
 
 /** The path that the traffic of containers takes on one host. */
 export type BridgeFacts = PathDetails & {
   readonly bridge: Known<Bridge>;
   readonly firewall: Known<FirewallVerdict>;
+  readonly conntrack: Known<Conntrack>;
+};
+
+export const readConntrack = (fields: ProbeFields): Known<Conntrack> => {
+  const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
+  return count == null || max == null ? fields.unknown('conntrack') : knownFact({ count, max });
 };
 
 export const readBridge = (fields: ProbeFields): Known<Bridge> => {
@@ -188,7 +193,6 @@ const readOtherIptables = (fields: ProbeFields): Pick<PathDetails, 'otherIptable
 const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing)$/;
 
 export const readPathDetails = (fields: ProbeFields): PathDetails => {
-  const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
   const digest = fields.first('firewall-digest');
   const neededRule = fields.first('firewall-needs');
   return {
@@ -206,6 +210,5 @@ export const readPathDetails = (fields: ProbeFields): PathDetails => {
     ...readOtherIptables(fields),
     ...((neededRule === 'weave' || neededRule === 'added') && { neededRule }),
     ...(digest && { rulesDigest: clean(digest, 50) }),
-    conntrack: count != null && max ? { count, max } : null,
   };
 };

@@ -233,10 +233,11 @@ export const leftoverNames = ({ container, volume, bridge }: Leftovers, isThere:
   }).flatMap(([name, state]) => (state === isThere ? name : []));
 
 /** Returns all that is known of the path that the packets of containers take on a host. */
-export const trafficPathOf = ({ path, bridge, firewall }: HostFacts): BridgeFacts => ({
+export const trafficPathOf = ({ path, bridge, firewall, conntrack }: HostFacts): BridgeFacts => ({
   ...path,
   bridge,
   firewall,
+  conntrack,
 });
 
 /** Whether a file begins with a byte order mark, which makes systemd misread its first line. */

@@ -1,15 +1,14 @@
 import { clean } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import { readPathDetails } from './bridge-facts.ts';
-import { allOf, type Disguises, drop, keep } from './facts/disguise.ts';
+import { allOf, type Disguises, drop } from './facts/disguise.ts';
 import { readError } from './facts/error-line.ts';
 import type { Details, PortReachability, StartDetails } from './host-facts.ts';
 import { type ProbeFields, parseYesNo, splitFirstWord } from './probe-fields.ts';
 
-export const DETAIL_FIELDS: Disguises = {
-  ...allOf('unit-variable range-given api-passed', keep),
+/** The answers to what a change asks. No finding can rest on them, since polling doesn't read them. */
+export const CHANGE_DETAIL_FIELDS: Disguises = {
   ...allOf('script-missing client-proxy write-failed docker-update', drop),
-  ...allOf('last-words last-line last-line-scrubbed', drop),
   ...allOf('resolves route-source reaches reaches-udp', drop),
 };
 

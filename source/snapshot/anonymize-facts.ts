@@ -1,9 +1,8 @@
 import { ACCOUNT_FIELDS } from '../host/facts/account.ts';
 import { APPLICATION_FIELDS } from '../host/facts/applications.ts';
 import type { Disguises, Pseudonyms } from '../host/facts/disguise.ts';
-import { PATH_DETAIL_FIELDS } from '../host/facts/path.ts';
 import { allFacts } from '../host/facts/table.ts';
-import { DETAIL_FIELDS } from '../host/read-details.ts';
+import { CHANGE_DETAIL_FIELDS } from '../host/read-details.ts';
 import { setupFields } from './anonymize-setup.ts';
 
 /** Returns the disguise of every field of the probe. */
@@ -11,8 +10,7 @@ export const allFields = (argumentVariables: readonly string[] = []): Disguises 
   ...Object.fromEntries(allFacts.flatMap(([, { fields }]) => Object.entries(fields))),
   ...ACCOUNT_FIELDS,
   ...APPLICATION_FIELDS,
-  ...PATH_DETAIL_FIELDS,
-  ...DETAIL_FIELDS,
+  ...CHANGE_DETAIL_FIELDS,
   ...setupFields(argumentVariables),
 });
 

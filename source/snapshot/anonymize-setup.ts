@@ -84,6 +84,7 @@ const anonymizeUnitProperty = (alias: Alias, text: string): string | null => {
 export const setupFields = (argumentVariables: readonly string[]): Disguises => ({
   ...allOf('platform unit-read unit-secret unit-digest container-debug file-flaw', keep),
   ...allOf('environment-secret password-digest running-password-digest', keep),
+  ...allOf('unit-variable range-given api-passed', keep),
   ...allOf('unit-source configured-file', pseudonym),
   ...allOf('resolved unresolved', eachWord(pseudonym)),
   ...allOf('running-arguments container-arguments', (text, { alias }) => anonymizeArguments(alias, text)),

@@ -20,7 +20,10 @@ export function withoutUnaskedFacts(facts: HostFacts, stored?: readonly string[]
   // The first probes listed no addresses. They also described no setup, and nothing then rests on the addresses.
   const asked =
     stored ?? ASKED_UNTIL_0_6.filter((key) => key !== 'address' || facts.setup || facts.addresses.known);
-  const unasked = allFacts.filter(([, fact]) => !asked.includes(keyOf(fact)));
+  // Releases up to 0.7.0 read the conntrack table without listing it, and were silent if they couldn't.
+  const unasked = allFacts.filter(
+    ([name, fact]) => !asked.includes(keyOf(fact)) && !(name === 'conntrack' && facts.conntrack.known),
+  );
   const isFromFirstFormat =
     stored === undefined &&
     [facts.bridge, facts.containers].every((fact) => !fact.known && fact.reason === 'unreported');

@@ -33,7 +33,7 @@ export const pathBlueprint = (facts: HostFacts | null) => {
     firewall: path?.firewall.known ? path.firewall.value : ({ kind: 'accepts' } as const),
     runsFirewalld: path?.unjudgedFilters.some(({ kind }) => kind === 'firewalld') ?? false,
     foreignNames: containers?.foreignNames?.filter(({ name }) => isSafeWord(name)) ?? [],
-    conntrack: path?.conntrack ?? null,
+    conntrack: path?.conntrack.known && path.conntrack.value.max > 0 ? path.conntrack.value : null,
   } as const;
 };
 

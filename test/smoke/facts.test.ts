@@ -3,11 +3,13 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { loginEnvironment } from '../../source/demo/sandbox/sandbox.ts';
+import { APPLICATION_FIELDS } from '../../source/host/facts/applications.ts';
 import { EXTRAS } from '../../source/host/facts/extras.ts';
 import { type Fact, isPolled, readFact } from '../../source/host/facts/fact.ts';
 import { allFacts } from '../../source/host/facts/table.ts';
 import type { HostConfig } from '../../source/host/inventory.ts';
 import { ProbeFields } from '../../source/host/probe-fields.ts';
+import { CHANGE_DETAIL_FIELDS } from '../../source/host/read-details.ts';
 import { commandLine, revealInput } from '../../source/remote/command.ts';
 import { type ProbeOptions, readHostCommand } from '../../source/remote/read-host.ts';
 import { inventoryAt } from '../support/change/change-console.ts';
@@ -55,5 +57,8 @@ it("the probe reads each fact on the demo's hosts, when its declaration says so"
       ? `Polling reads ${name}, so findings can rest on it. Set its \`readWhen\` to 'always'.`
       : [];
   });
+  const undeclared = Object.keys({ ...CHANGE_DETAIL_FIELDS, ...APPLICATION_FIELDS });
+  for (const field of undeclared.filter((one) => polled.first(one) ?? polledStopped.first(one)))
+    mistakes.push(`Polling reads ${field}, so findings can rest on it. Move it to the \`fields\` of a fact.`);
   expect(mistakes, mistakes.join('\n')).toEqual([]);
 });

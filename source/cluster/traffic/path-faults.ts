@@ -105,7 +105,8 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
   flows: ({ id }, view) => staleFlows(view).some((host) => host.id === id),
   // weaveDNS has a name that leads nowhere.
   names: ({ id }, view) => deadNames(view).some(({ host }) => host === id),
-  conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
+  conntrack: ({ conntrack }) =>
+    conntrack.known && conntrack.value.max > 0 && conntrack.value.count >= conntrack.value.max * NEARLY_FULL,
   mtu: (path, view) => {
     const [_mostCommon, ...otherGroups] = groupByMtu(view);
     return otherGroups.some((group) => group.includes(path));

@@ -38,7 +38,7 @@ const reportDiagnoses = <Id extends string>(
   });
 
 const reportFullConntrack = (paths: readonly TrafficPath[]) => {
-  const tables = paths.flatMap(({ conntrack }) => conntrack ?? []);
+  const tables = paths.flatMap(({ conntrack }) => (conntrack.known ? conntrack.value : []));
   const [fullest] = tables.toSorted((a, b) => b.count / b.max - a.count / a.max);
   if (fullest === undefined) return [];
   const isFull = fullest.count >= fullest.max * 0.99;

@@ -1,11 +1,11 @@
-import { readBridge, readFirewall } from '../bridge-facts.ts';
+import { readBridge, readConntrack, readFirewall } from '../bridge-facts.ts';
 import { type ProbeFields, parseYesNo } from '../probe-fields.ts';
-import { allOf, type Disguise, type Disguises, drop, keep } from './disguise.ts';
+import { allOf, type Disguise, drop, keep } from './disguise.ts';
 import { whyNoContainer } from './docker.ts';
 import { defineFact } from './fact.ts';
 import { knownIfParsed, UNREPORTED } from './known.ts';
 
-// What the packets of containers pass on a host.
+// What the packets of containers pass on a host. `PathDetails` has the further fields of the bridge and the firewall.
 
 /** The chains of iptables, Docker and weave, which say nothing about a site. */
 const USUAL_CHAIN =
@@ -27,7 +27,10 @@ const isOwnChain = (word: string, at: number, words: readonly string[]): boolean
 export const bridge = defineFact({
   subject: 'bridge',
   readWhen: 'weave-runs',
-  fields: { bridge: keep },
+  fields: {
+    ...allOf('bridge bridge-kind router-link vxlan-down', keep),
+    ...allOf('sleeve-since macs-known container-mac', drop),
+  },
   example: ['bridge up 65535'],
   read: readBridge,
 });
@@ -36,11 +39,30 @@ export const bridge = defineFact({
 export const firewall = defineFact({
   subject: 'firewall',
   readWhen: 'weave-runs',
-  fields: { firewall: wordsWhere(isOwnChain) },
+  fields: {
+    ...allOf('firewall firewall-drops-link', wordsWhere(isOwnChain)),
+    ...allOf('firewall-digest firewall-ufw firewall-firewalld firewall-other', keep),
+    ...allOf('firewall-lacks-docker firewall-misprints firewall-needs', keep),
+    'firewall-dns-address': drop,
+    // The first word is the name of Docker's bridge.
+    'firewall-drops-dns': wordsWhere((word, at, words) =>
+      at === 0 ? word !== 'docker0' : isOwnChain(word, at, words),
+    ),
+    // `KIND FAMILY TABLE`
+    'firewall-unjudged': wordsWhere((_, at) => at === 2),
+  },
   example: ['firewall accepts'],
   read: readFirewall,
   ifSilent: (fields) => whyNoContainer(fields) ?? UNREPORTED,
   program: 'iptables',
+});
+
+export const conntrack = defineFact({
+  subject: 'conntrack',
+  readWhen: 'weave-runs',
+  fields: { conntrack: keep },
+  example: ['conntrack 112 262144'],
+  read: readConntrack,
 });
 
 /** Whether an earlier weave has left its bridge. A change always reads that. */
@@ -74,18 +96,3 @@ export const iptables = defineFact({
   example: ['iptables iptables v1.8.9 (nf_tables)'],
   read: (fields) => knownIfParsed(readIptables(fields)),
 });
-
-/** The fields of `PathDetails`, which the probe prints beside the bridge and the firewall. */
-export const PATH_DETAIL_FIELDS: Disguises = {
-  ...allOf('bridge-kind router-link vxlan-down conntrack', keep),
-  ...allOf('sleeve-since macs-known container-mac firewall-dns-address', drop),
-  ...allOf('firewall-digest firewall-ufw firewall-firewalld firewall-other', keep),
-  ...allOf('firewall-lacks-docker firewall-misprints firewall-needs', keep),
-  'firewall-drops-link': wordsWhere(isOwnChain),
-  // The first word is the name of Docker's bridge.
-  'firewall-drops-dns': wordsWhere((word, at, words) =>
-    at === 0 ? word !== 'docker0' : isOwnChain(word, at, words),
-  ),
-  // `KIND FAMILY TABLE`
-  'firewall-unjudged': wordsWhere((_, at) => at === 2),
-};

@@ -78,3 +78,13 @@ export const systemd = defineFact({
   example: ['systemd 252'],
   read: (fields) => knownIfParsed(parseInteger(fields.first('systemd'))),
 });
+
+/** That the log of weave's unit could be read, if that has failed. `Details` has the lines that tell why. */
+export const failureLog = defineFact<true>({
+  subject: 'log',
+  readWhen: 'always',
+  fields: allOf('last-line last-line-scrubbed last-words', drop),
+  example: [],
+  read: () => knownFact(true),
+  ifSilent: () => knownFact(true),
+});

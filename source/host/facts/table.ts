@@ -8,9 +8,9 @@ import { type Fact, readFact } from './fact.ts';
 import { hooks, ready } from './hooks.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
-import { bridge, firewall, iptables, leftBridge } from './path.ts';
+import { bridge, conntrack, firewall, iptables, leftBridge } from './path.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
-import { scriptVersion, systemd, trial, upgrade } from './script.ts';
+import { failureLog, scriptVersion, systemd, trial, upgrade } from './script.ts';
 import { sockets } from './sockets.ts';
 
 /** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
@@ -28,9 +28,11 @@ export const factTable = {
   changes,
   firewall,
   bridge,
+  conntrack,
   leftBridge,
   containerNames,
   scriptVersion,
+  failureLog,
   running,
   restarting,
   images,

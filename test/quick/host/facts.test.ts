@@ -102,3 +102,8 @@ it('a failed reading is not hidden by a milder gap in the same subject', () => {
     { cause: 'failed' },
   ]);
 });
+
+it('a snapshot keeps the conntrack table that its release has read without listing it', () => {
+  const older = ASKED_NOW.filter((key) => key !== 'conntrack');
+  expect(withoutUnaskedFacts(hostFacts(), older).conntrack.known).toBe(true);
+});

@@ -21,8 +21,7 @@ export const containersOf = (attached: readonly Container[], over: Partial<HostC
   known<HostContainers>({ attached, detached: [], otherIds: [], stoppedIds: [], ...over });
 
 /** The facts about the path of a host on which all is well, but for `over`. */
-export const pathOf = (over: Partial<BridgeFacts> = {}) =>
-  pathFacts({ ...openPath(), conntrack: { count: 10, max: 262_144 }, ...over });
+export const pathOf = (over: Partial<BridgeFacts> = {}) => pathFacts({ ...openPath(), ...over });
 
 /** A test of all pairs of these hosts. `resultOf` gives the results that aren't `ok`. */
 export const trafficTestOf = (

@@ -63,6 +63,8 @@ export const byFailure: Readonly<Record<string, Hiding>> = {
     without('bridge\\S*|router-link', '! bridge failed ip link'),
     without(CONTAINERS, '! containers failed ip link'),
   ),
+  'an unread conntrack table': without('conntrack'),
+  'half a line about the conntrack table': without('conntrack', '= conntrack 99'),
   'a failing df': without('short-of|disk|boot-id', '! disk failed df'),
   'output that ends after its first line': () => '\n= pace 0 0.10 2\n',
   'output that ends halfway': (output) => output.slice(0, output.length / 2),

@@ -112,11 +112,16 @@ export const openPath = (mtu = 65_535): BridgeFacts => ({
   droppedLinks: [],
   unjudgedFilters: [],
   runsUfw: false,
-  conntrack: null,
+  conntrack: exampleFacts.conntrack,
 });
 
 /** Returns a path as the facts of its host. */
-export const pathFacts = ({ bridge, firewall, ...path }: BridgeFacts) => ({ bridge, firewall, path });
+export const pathFacts = ({ bridge, firewall, conntrack, ...path }: BridgeFacts) => ({
+  bridge,
+  firewall,
+  conntrack,
+  path,
+});
 
 export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
   return {

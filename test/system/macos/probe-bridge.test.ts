@@ -172,7 +172,10 @@ describe('the bridge', () => {
       'proc/sys/net/netfilter/nf_conntrack_count': '250000\n',
       'proc/sys/net/netfilter/nf_conntrack_max': '262144\n',
     };
-    expect(read({ files }).path?.conntrack).toEqual({ count: 250_000, max: 262_144 });
+    expect(read({ files }).path?.conntrack).toMatchObject({ value: { count: 250_000, max: 262_144 } });
+    const withoutCount = { ...files, 'proc/sys/net/netfilter/nf_conntrack_count': '' };
+    expect(read({ files: withoutCount }).path.conntrack).toMatchObject({ reason: 'empty' });
+    expect(read({}).path.conntrack).toMatchObject({ reason: 'missing' });
   });
 });
 

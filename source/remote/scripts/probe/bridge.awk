@@ -102,8 +102,18 @@ function bridge_kind() {
   return ""
 }
 
-# Prints the bridge, the connections that have fallen back, and the connection tracking table.
-function print_network(  kind, peer, count) {
+# Prints how full the connection tracking table is. A host that is itself a container may not see its limit.
+function print_conntrack(  prefix, count, max) {
+  prefix = proc "/sys/net/netfilter/nf_conntrack_"
+  count = first_line(prefix "count")
+  max = first_line(prefix "max")
+  if (max == "") print "! conntrack missing nf_conntrack_max"
+  else if (count == "") print "! conntrack empty nf_conntrack_count"
+  else print "= conntrack", count, max
+}
+
+# Prints the bridge, and the connections that have fallen back.
+function print_network(  kind, peer) {
   kind = bridge_kind()
   # With `fastdp`, the link `weave` is only the host's own port of a kernel switch, so it is no fault if it is down.
   if (!known["links"]) print "! bridge failed ip link"
@@ -112,8 +122,6 @@ function print_network(  kind, peer, count) {
   if (kind != "") print "= bridge-kind", kind
   if (bridge != "" && !has_router_link && kind != "fastdp") print "= router-link vethwe-bridge missing"
   for (peer in sleeve_since) if (sleeve_since[peer] != "") print "= sleeve-since", peer, sleeve_since[peer]
-  count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
-  if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
 }
 
 # Returns why the input doesn't tell which containers are on weave, or "" if it does.
@@ -168,6 +176,7 @@ function ask_about_foreign_names(  entry, count) {
 
 END {
   print_network()
+  print_conntrack()
   unknown_line = why_containers_unknown()
   if (unknown_line != "") {
     print unknown_line
@@ -180,7 +189,7 @@ END {
   # Stopped containers have a `policy` but no `name_of`. An id and its blank take 13 characters of the list.
   for (id in policy) if (!(id in name_of) && length(stopped) < 13 * MAX_IDS) stopped = stopped " " id
   # Names and addresses. Those of the host itself have the owner `weave:expose`.
-  if (begun["names"] && !known["names"]) print "! names failed curl"
+  if (begun["names"] && !known["allocated"]) print "! names failed curl"
   if (known["allocated"]) ask_about_foreign_names()
   if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]

@@ -131,7 +131,12 @@ emit_shortages() {
 #   last-words  up to four lines with a known cause: an overlapping route, or a failed DNS lookup
 #   last-line   the last informative line of the unit's latest start
 emit_failure_log() {
-  journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat | cut_lines)
+  if ! journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat) && has_unit_failed; then
+    if ! has journalctl; then emit_unknown last-line no-tool journalctl
+    elif [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown last-line needs-root
+    else emit_unknown last-line failed journalctl; fi
+  fi
+  journal=$(printf '%s\n' "$journal" | cut_lines)
   logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
   logs=$(printf '%s\n' "$logs" | cut_lines)
   causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
