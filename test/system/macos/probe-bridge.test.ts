@@ -429,10 +429,11 @@ describe('the containers', () => {
       [{ name: 'exporter', method: 'sidecar', addresses: ['10.32.0.1/12'] }],
     ],
     ['of another container is not on the network', 8, []],
+    ['holds the old link of a restarted partner', 8, [{ method: 'attach', addresses: ['10.32.0.1/12'] }]],
   ])('a sidecar %s', (_, inode, sidecars) => {
     const { list } = read({
       links,
-      files,
+      files: { ...files, ...(sidecars.length > 0 && processFiles(896, `0::/docker/${id('b')}`)) },
       running: [`${web} on=bridge`, `${short('b')} exporter "sh" Up 1 hour on=`],
       docker: `*State.Pid*) echo '${id('a')} 895'; echo '${id('b')} 896' ;;`,
       stubs: { ls: `echo "7 $2"; echo "${inode} $3"` },

@@ -22,7 +22,7 @@
 #   entries["OWNER ADDRESS NAME"]   the address of each name in weaveDNS
 #   by_plugin, by_proxy             sets of ids: how the container was attached
 #   lacks_network                   the set of ids that have no network in Docker
-#   namespace_of[ID]                its network namespace; read only if some container lacks a network
+#   namespace_of[ID], pid_of[ID]    its network namespace and process; read only if some container lacks a network
 #   is_new, is_starting             sets of ids: up for less than a minute; for less than 5 s
 #   is_in_use                       the set of addresses that a container has, or that weave has allocated here
 #   policy[ID]                      Docker's restart policy, also of stopped containers
@@ -159,7 +159,7 @@ section == "policies" {
 }
 
 # A line is `CONTAINER PID` in processes, and `INODE /proc/PID/net/dev` in namespaces.
-section == "processes" { container_with[proc "/" $2 "/net/dev"] = short_id($1) }
+section == "processes" { container_with[proc "/" $2 "/net/dev"] = short_id($1); pid_of[short_id($1)] = $2 }
 section == "namespaces" && ($2 in container_with) { namespace_of[container_with[$2]] = $1 }
 
 # A line of `docker ps -a`: id, names, quoted command, status and networks.

@@ -140,10 +140,15 @@ function find_sidecars(  at, id, linked_in) {
   for (at = 1; at <= total; at++) {
     id = running[at]
     if (link[id] != "") continue
-    if (namespace_of[id] in linked_in) addresses[id] = addresses[linked_in[namespace_of[id]]]
-    # `weave ps` also finds one whose partner has ended.
-    else if (!(id in lacks_network)) continue
-    is_sidecar[id] = 1
+    if (!(id in namespace_of)) { if (id in lacks_network) is_sidecar[id] = 1 }
+    else if (namespace_of[id] in linked_in) {
+      addresses[id] = addresses[linked_in[namespace_of[id]]]
+      is_sidecar[id] = 1
+    } else if (id in lacks_network) {
+      # If its partner has ended, it keeps the link and the address. A restarted partner has that address, too.
+      addresses[id] = addresses_of(pid_of[id])
+      linked_in[namespace_of[id]] = id
+    }
   }
 }
 
