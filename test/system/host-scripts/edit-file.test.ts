@@ -244,7 +244,7 @@ const shells = ['sh', 'busybox sh'].filter(
 
 describe('a file with a password', () => {
   const [etc, watch] = ['etc', 'watch'];
-  const TOOLS = ['cp', 'ln', 'mv', 'rm', 'chmod', 'cat', 'sync', 'sha256sum', 'wc', 'head', 'stat'];
+  const TOOLS = ['cp', 'ln', 'mv', 'rm', 'chmod', 'cat', 'dd', 'sha256sum', 'wc', 'head', 'stat'];
   /** Tools that write down, whenever one is called, who may do what with each file; by a shell that would let everybody. */
   const watched = (broken: readonly string[]): string => {
     mkdirSync(at(watch));
