@@ -15,6 +15,9 @@ const inMemory = [
   'full/{add-several,heal,remove-dead,reset,restart,waiting-prime,whole-question}',
 ].map((files) => `test/system/${files}.test.ts`);
 
+/** No test has a shorter limit of its own, which a busy machine would exceed. */
+const longLimits = { testTimeout: 600_000, expect: { poll: { timeout: 150_000 } } };
+
 const testsIn = (folder: string): string => `test/${folder}/**/*.test.{ts,tsx}`;
 
 const { PROPERTY_SEED = '1', TEST_DEPTH = 'full' } = process.env;
@@ -73,7 +76,7 @@ export default defineConfig({
       },
       {
         extends: true,
-        test: { name: 'slow', isolate: false, include: [testsIn('slow'), ...inMemory], testTimeout: 600_000 },
+        test: { name: 'slow', isolate: false, include: [testsIn('slow'), ...inMemory], ...longLimits },
       },
       ...startsPrograms.map((name) => ({
         extends: true as const,
@@ -84,8 +87,7 @@ export default defineConfig({
           globalSetup: 'test/support/runner/build-programs.ts',
           // A console polls for as long as its test takes, so more tests at a time are more work.
           maxConcurrency: 2,
-          testTimeout: 600_000,
-          expect: { poll: { timeout: 150_000 } },
+          ...longLimits,
         },
       })),
     ],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadJournal } from '../../source/disk/journal.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { type AnySite, dropWhileRunning, quickPace } from '../support/change/change-site.ts';
+import { type AnySite, dropWhileRunning } from '../support/change/change-site.ts';
 import { expectAdded, expectRemoved } from '../support/change/change-state.ts';
 import { addresses, changeTest, run } from '../support/change/change-test.ts';
 import { memoryTest } from '../support/change/memory-test.ts';
@@ -104,7 +104,7 @@ describe.each(changes)('$title', ({ request, expectState, commands, already, jou
   it('repeats no command when each SSH connection breaks while it runs', async () => {
     const site = await openSite({ peers: 3 });
     const dropped = dropWhileRunning(site);
-    const console = openConsole('anna', { pace: quickPace });
+    const console = openConsole();
     expect(await run(console, request, { lookFor: 60_000 })).toMatchObject({ how: 'finished' });
     expect([...new Set(dropped)]).toEqual(fenced);
     expect(site.done).toEqual(commands);

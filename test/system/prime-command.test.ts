@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { commandLine } from '../../source/remote/command.ts';
 import { primeNotStartedCodes, weavePrime } from '../../source/remote/weave.ts';
 import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
@@ -83,7 +83,7 @@ describe.concurrent.each(shells)('weave prime, by %s', (shell) => {
     expect(existsSync(done)).toBe(false);
     process.kill(-blocked.pid, 'SIGHUP');
     writeFileSync(go, '');
-    await vi.waitFor(() => expect(existsSync(done)).toBe(true), { timeout: 50_000, interval: 50 });
+    await expect.poll(() => existsSync(done)).toBe(true);
   });
 });
 

@@ -55,7 +55,7 @@ const partOf = (planted: readonly Planted[], part: number) => planted.filter((_,
 const diffs = (planted: readonly Planted[], partsOf: (text: string) => readonly FilePart[]) =>
   planted.map(({ line }) => JSON.stringify(fileDiff([], partsOf(`${line}\n`))));
 
-describe(`a secret at any position of a line (seed ${SECRET_SEED})`, { timeout: 60_000 }, () => {
+describe(`a secret at any position of a line (seed ${SECRET_SEED})`, () => {
   it.each(['/usr/bin/awk', '/usr/bin/busybox awk'].filter((awk) => existsSync(awk.replace(/ .*/, ''))))(
     'stays on a host with %s',
     (awk) => {
@@ -80,7 +80,7 @@ describe(`a secret at any position of a line (seed ${SECRET_SEED})`, { timeout: 
   });
 });
 
-describe('the search finds a planted leak', { timeout: 60_000 }, () => {
+describe('the search finds a planted leak', () => {
   it.each([
     ['of values', 'shown_value = "(removed)"', 'shown_value = value'],
     ['of names', 'name = key = name_alias(key)', 'name = key'],

@@ -9,7 +9,7 @@ import { documentedUnit } from '../../source/demo/machine/files.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import type { ChangeRequest } from '../../source/session/change/model.ts';
 import { createQuestions, type Questions } from '../../source/ssh/login/questions.ts';
-import { drive, type Human } from '../support/change/change-driver.ts';
+import { drive } from '../support/change/change-driver.ts';
 import { fileOn, folderOn, type Site } from '../support/change/change-site.ts';
 import { unitPlace } from '../support/change/change-state.ts';
 import { begin, changeTest } from '../support/change/change-test.ts';
@@ -105,20 +105,21 @@ const opened = async (
       if (statSync(path).isFile()) digests.add(createHash('sha256').update(readFileSync(path)).digest('hex'));
   };
   at.onCommand.add(sum);
-  const change = async (request: ChangeRequest, human: Human = {}) => {
+  const change = async (request: ChangeRequest, { copiesModel = true } = {}) => {
     const maintenance = await begin(console, request);
     maintenance.subscribe(() => {
       const model = maintenance.snapshot();
-      shown.push(
-        JSON.stringify(model, (_, one: unknown) => {
-          if (one instanceof Map) return [...one];
-          return typeof one === 'bigint' ? String(one) : one;
-        }),
-      );
+      if (copiesModel)
+        shown.push(
+          JSON.stringify(model, (_, one: unknown) => {
+            if (one instanceof Map) return [...one];
+            return typeof one === 'bigint' ? String(one) : one;
+          }),
+        );
       const painted = [describeChange(model.run, model.steps, model.now, model), commandSections(model.run)];
       seen.push(JSON.stringify([model.log, painted, model.output, model.steps]));
     });
-    const driven = await drive(maintenance, { expects: ['*'], ...human });
+    const driven = await drive(maintenance, { expects: ['*'] });
     expect(driven).toMatchObject({ how: 'finished' });
     // The next change begins when this one has given its lock back.
     await maintenance.ended;
@@ -147,14 +148,12 @@ const opened = async (
       printed.push(await cli(...args));
     return { shown, seen, heard: at.heard.map(({ line }) => line), journals, records, printed };
   };
-  const snapshots = async (name: string) =>
-    Promise.all(
-      [[], ['--anonymous']].map(async (kind) => {
-        const file = join(at.folder, `${name}${kind}.json`);
-        await cli('snapshot', '-o', file, ...kind);
-        return readFileSync(file, 'utf8');
-      }),
-    );
+  const snapshot = async (name: string, ...options: readonly string[]) => {
+    const file = join(at.folder, `${name}${options}.json`);
+    await cli('snapshot', '-o', file, ...options);
+    return readFileSync(file, 'utf8');
+  };
+  const snapshots = async (name: string) => [await snapshot(name), await snapshot(name, '--anonymous')];
   /** The grid, a peer, the findings, the config and the events, once every host has been read. */
   const screens = async () => {
     const isRead = () => console.session.snapshot().view.peers.every(({ host }) => host.lastReading !== null);
@@ -285,13 +284,11 @@ describe(`secrets at random positions of every kind of line (seed ${SECRET_SEED}
       },
     );
     const [h1 = ''] = hosts;
-    const [drawn, stored, json, plan] = await Promise.all([
-      screens(),
-      snapshots('before'),
-      cli('status', '--once', '--json'),
-      cli('plan', 'sync', h1),
-    ]);
-    await change({ kind: 'align', target: h1, reason: 'T-7' });
+    const drawn = await screens();
+    const stored = await snapshots('before');
+    const json = await cli('status', '--once', '--json');
+    const plan = await cli('plan', 'sync', h1);
+    await change({ kind: 'align', target: h1, reason: 'T-7' }, { copiesModel: false });
     const { shown: _, ...after } = await told([]);
     const places = { drawn, stored, json: [json], plan: [plan], ...after };
     const planted = [...variables, ...directives, { secret: option, line: '-password' }];

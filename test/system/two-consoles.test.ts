@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { listJournals, loadJournal } from '../../source/disk/journal.ts';
 import { serializeRecord } from '../../source/lock/record.ts';
-import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { drive } from '../support/change/change-driver.ts';
 import { runConsole } from '../support/change/change-site.ts';
 import { environmentOf, expectRemoved } from '../support/change/change-state.ts';
@@ -121,7 +120,6 @@ it('changes nothing after a suspend in which a colleague took over', fullOnly, a
       journal,
       who: 'anna',
       speed: 6,
-      pace: LOCK_TIMING,
       change: removal,
       mode: 'begin',
       die: { step: 'reset', when: 'intent', by: 'SIGSTOP' },

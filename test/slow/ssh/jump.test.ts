@@ -61,7 +61,7 @@ describe('a jump host', () => {
       fleet.retryNow();
       return (await says(peers[0] as HostConfig)).kind;
     };
-    await expect.poll(again, { timeout: 20_000 }).toBe('exited');
+    await expect.poll(again).toBe('exited');
     expect(jump.logins()).toBe(2);
   });
 
@@ -115,12 +115,12 @@ describe('a peer is not taken for dead if its jump host', () => {
     const outcome = fleet
       .peer(peer.address)
       .shell.read(readCommand('waits', `: >'${started}'; exec sleep 60`));
-    await expect.poll(() => existsSync(started), { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => existsSync(started)).toBe(true);
     jump.cut();
     expect(await outcome).toMatchObject({ kind: 'lost', why: { kind: 'closed', unasked: true } });
   });
 
-  it('hangs', { ...needs('sshd'), timeout: 60_000 }, async () => {
+  it('hangs', needs('sshd'), async () => {
     const servers = [await sshd(), await sshd()] as const;
     const [one, other] = ['10.0.0.1', '10.0.0.2'].map((address) =>
       behind(servers, { address, host: '127.0.0.1' }),

@@ -1,5 +1,4 @@
 import { changedHosts } from '../../../source/cluster/cluster-view.ts';
-import type { LockTiming } from '../../../source/lock/state.ts';
 import type { ChangingShell } from '../../../source/ports.ts';
 import type { ActiveChange, ChangeRequest, ChangeService } from '../../../source/session/change/model.ts';
 import { waitUntil } from '../../../source/session/emitter.ts';
@@ -19,7 +18,6 @@ export type ChildTask = {
   readonly journal: string;
   readonly who: string;
   readonly speed: number;
-  readonly pace: LockTiming;
   readonly change: ChangeRequest;
   readonly mode: 'begin' | 'resume';
   /** Where it dies; behind that step it dies, too, in case the step was not run. */

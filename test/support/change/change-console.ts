@@ -8,7 +8,7 @@ import { buildInventory } from '../../../source/disk/inventory.ts';
 import { openJournal } from '../../../source/disk/journal.ts';
 import { moveHost } from '../../../source/disk/save-config.ts';
 import type { HostAddress, Inventory } from '../../../source/host/inventory.ts';
-import { LOCK_TIMING, type LockTiming } from '../../../source/lock/state.ts';
+import { LOCK_TIMING } from '../../../source/lock/state.ts';
 import type { ChangingShell } from '../../../source/ports.ts';
 import type { ChangeRequest, ChangeService } from '../../../source/session/change/model.ts';
 import { openChangeService } from '../../../source/session/change/service.ts';
@@ -38,7 +38,6 @@ export type ConsoleParts = {
   readonly who: string;
   /** How much faster than life the checklist waits; SSH and the lock keep real time. */
   readonly speed?: number;
-  readonly pace?: LockTiming;
   readonly questions?: Questions;
   /** Hosts that this person's config lacks, although SSH reaches them. */
   readonly unknown?: readonly HostAddress[];
@@ -71,7 +70,7 @@ export const inventoryAt = (config: string): Inventory => {
 
 /** Opens a console as the program wires it, but for its clock and its journal's place. */
 export const openConsole = (parts: ConsoleParts): TestConsole => {
-  const { config, pace = LOCK_TIMING, speed = 1 } = parts;
+  const { config, speed = 1 } = parts;
   const clock = speed === 1 ? systemClock : scaledClock(systemClock, speed);
   const inventory = inventoryAt(config);
   const fleet = createFleet(inventory, {
@@ -96,7 +95,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
   const service = openChangeService({
     session,
     clock,
-    lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId, pace),
+    lockClient: (ports) => createLockClient(ports, systemClock, newUniqueId, LOCK_TIMING),
     read: (id) => fleet.peer(id).shell,
     change: (id) => parts.onChange?.(id, fleet.changing(id)) ?? fleet.changing(id),
     resolveParams: (kind, args) =>

@@ -5,21 +5,11 @@ import { join } from 'node:path';
 import { type DemoCluster, type DemoOptions, startDemo } from '../../../source/demo/cluster.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { LOCK_TIMING } from '../../../source/lock/state.ts';
 import { noteProgram } from '../../simulation/world/programs.ts';
 import { filesOf, rootOf } from '../demo/demo-root.ts';
 import { type Ran, runCli } from '../program/cli.ts';
 import { built } from '../runner/programs.ts';
 import type { ChildNews, ChildTask } from './change-child.ts';
-
-/** A lease that ends soon, so that many consoles can die in a minute. It outlasts a stall of 3 s on a busy machine. */
-export const quickPace = {
-  ...LOCK_TIMING,
-  leaseTimeout: 4_000,
-  safetyMargin: 400,
-  heartbeatInterval: 500,
-  retryInterval: 400,
-};
 
 /** A demo cluster, over SSH or in memory, with what its hosts have done. */
 export type AnySite = {

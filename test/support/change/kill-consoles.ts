@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import type { ChildNews, Moment } from './change-child.ts';
-import { type Ended, quickPace, runConsole, type Site } from './change-site.ts';
+import { type Ended, runConsole, type Site } from './change-site.ts';
 
 export type Point = { readonly step: string; readonly when: Moment };
 
@@ -44,7 +44,6 @@ export const killConsoles = async (
       journal,
       who,
       speed: 6,
-      pace: quickPace,
       change,
       mode,
       die,

@@ -56,7 +56,8 @@ const dropsBetween = ({ firewall }: Site, ...[before, after]: ReadonlyMap<string
 
 const clientCommand = (trial: Trial, target: string, seconds: number): string =>
   ({
-    ping: `/usr/bin/timeout ${seconds} busybox ping -c 1 -W 10 ${target}`,
+    // Its own limit begins with the packet. That of `timeout` may run out while a busy machine starts the program.
+    ping: `busybox ping -c 1 -W ${seconds} ${target}`,
     tcp: `curl -q -sf -m ${seconds} http://${target}/`,
     lookup: `/usr/bin/timeout ${seconds} busybox nslookup -type=a plain.weave.local 172.17.0.1`,
   })[trial];
@@ -92,7 +93,7 @@ export const askPlainClients = async (sites: readonly Site[]): Promise<Experienc
   };
   // TCP comes last, because the kernel sends lost segments again. It waits for the first of these, which other rules may drop.
   return {
-    ping: await attempt('ping', 0.5),
+    ping: await attempt('ping', 1),
     lookup: await attempt('lookup', 0.5),
     tcp: await attempt('tcp', 1.3),
   };

@@ -16,7 +16,7 @@ export type KeyPair = { readonly file: string; readonly publicKey: string };
 /** For a machine without OpenSSH. Now and then ssh2 makes an Ed25519 key that it can't read itself. */
 const writeKeyWithSsh2 = (file: string, type: string, passphrase: string): void => {
   const bits = type === 'rsa' ? 2048 : 256;
-  const options = { bits, ...(passphrase && { passphrase, cipher: 'aes256-ctr', rounds: 16 }) };
+  const options = { bits, ...(passphrase && { passphrase, cipher: 'aes256-ctr', rounds: 1 }) };
   const pair = ssh2.utils.generateKeyPairSync(type as 'rsa', options);
   if (ssh2.utils.parseKey(pair.private, passphrase) instanceof Error)
     writeKeyWithSsh2(file, type, passphrase);
@@ -26,11 +26,11 @@ const writeKeyWithSsh2 = (file: string, type: string, passphrase: string): void 
   }
 };
 
-/** Makes a key, with the system's ssh-keygen if there is one; `publicKey` is `TYPE BASE64`. */
+/** Makes a key, with the system's ssh-keygen if there is one; `publicKey` is `TYPE BASE64`. ssh2 blocks for each round of a passphrase, so there is only one. */
 export const makeKey = (folder: string, name: string, type = 'ed25519', passphrase = ''): KeyPair => {
   const file = join(folder, name);
   if (requirements.ssh.isMet())
-    execFileSync('ssh-keygen', ['-q', '-t', type, '-N', passphrase, '-C', name, '-f', file]);
+    execFileSync('ssh-keygen', ['-q', '-t', type, '-a', '1', '-N', passphrase, '-C', name, '-f', file]);
   else writeKeyWithSsh2(file, type, passphrase);
   return { file, publicKey: readFileSync(`${file}.pub`, 'utf8').split(/\s/).slice(0, 2).join(' ') };
 };

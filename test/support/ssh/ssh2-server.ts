@@ -13,6 +13,7 @@ export type Ssh2Server = {
   readonly clientKey: KeyPair;
   /** Connections that were logged in, ever. */
   readonly logins: () => number;
+  readonly mostLoginsAtOnce: () => number;
   /** Channels that were opened through to a port, ever. */
   readonly forwards: () => number;
   /** Sessions that were asked for, ever, and those of them in which nothing was run and that the client closed. */
@@ -77,6 +78,8 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
   if (allowed instanceof Error) throw allowed;
   const sockets = new Set<Socket>();
   const connections = new Set<Connection>();
+  const loggingIn = new Set<Connection>();
+  let mostLoginsAtOnce = 0;
   let logins = 0;
   let forwards = 0;
   let sessions = 0;
@@ -84,6 +87,8 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
 
   const server = new ssh2.Server({ hostKeys: hostKeys.map((key) => readFileSync(key.file)) }, (client) => {
     connections.add(client);
+    mostLoginsAtOnce = Math.max(mostLoginsAtOnce, loggingIn.add(client).size);
+    client.once('ready', () => loggingIn.delete(client)).once('close', () => loggingIn.delete(client));
     client.on('error', () => {});
     client.once('close', () => connections.delete(client));
     client.on('authentication', (login) => {
@@ -169,6 +174,7 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
     knownHosts,
     hostKey,
     clientKey,
+    mostLoginsAtOnce: () => mostLoginsAtOnce,
     logins: () => logins,
     forwards: () => forwards,
     sessions: () => ({ asked: sessions, closed: closedSessions }),

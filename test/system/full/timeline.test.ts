@@ -5,14 +5,12 @@ import { timelineGaps } from '../../../source/findings/timeline/gaps.ts';
 import { buildTimeline } from '../../../source/findings/timeline/index.ts';
 import type { TestConsole } from '../../support/change/change-console.ts';
 import { drive } from '../../support/change/change-driver.ts';
-import { quickPace } from '../../support/change/change-site.ts';
 import { addresses, begin, changeTest, resume, unfinished } from '../../support/change/change-test.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
 
 const { openSite, openConsole } = changeTest();
 const inMemory = memoryTest();
 const [, h2 = ''] = addresses(2);
-const patience = { timeout: 30_000 };
 
 /** What a console that has no logs of its own shows now. */
 const linesOf = async ({ session, service, personClock }: TestConsole): Promise<readonly string[]> => {
@@ -53,17 +51,16 @@ it('follows a change of two colleagues to its end, without an alarm', async () =
 
 it('tells who has removed the lock of a change, and why', async () => {
   await openSite({ peers: 3 });
-  await pauseRemoval(openConsole('anna', { pace: quickPace }));
-  const ben = openConsole('ben', { pace: quickPace, readsHistory: true });
+  await pauseRemoval(openConsole('anna'));
+  const ben = openConsole('ben', { readsHistory: true });
   const { id } = await unfinished(ben);
   await expect
     .poll(
       async () => (await ben.service.breakLock(await ben.service.lock(), id.slice(0, 6), 'anna is away')).ok,
-      patience,
     )
     .toBe(true);
   await expect
-    .poll(() => linesOf(ben), patience)
+    .poll(() => linesOf(ben))
     .toContain('warning Remove h2: force-unlocked by ben@desk (anna is away), started by anna@desk, T-5');
 });
 
@@ -72,7 +69,7 @@ it('dates a host that went down before it was opened, and trusts no audit log th
   for (const { files } of site.demo.testbed.peers) chmodSync(files.path(hostPaths.stateDir), 0o777);
   const { session } = openConsole('anna', { readsHistory: true });
   await expect
-    .poll(() => timelineGaps(session.snapshot().view), patience)
+    .poll(() => timelineGaps(session.snapshot().view))
     .toEqual([
       "h3 can't be read, so boots and starts of weave there are missing.",
       'Changes by others may be missing. The audit log of h1 h2 is not known: other users can write to its folder.',

@@ -118,7 +118,9 @@ it('asks for what a login needs, one question at a time, and opens a shell', asy
   const locked = join(folder.path, 'locked');
   copyFileSync(identity, locked);
   chmodSync(locked, 0o600);
-  execFileSync('ssh-keygen', ['-q', '-p', '-P', '', '-N', 'open sesame', '-f', locked], { stdio: 'ignore' });
+  execFileSync('ssh-keygen', ['-q', '-p', '-a', '1', '-P', '', '-N', 'open sesame', '-f', locked], {
+    stdio: 'ignore',
+  });
   const known = join(folder.path, 'known', 'hosts');
   const home = join(folder.path, 'own');
   const { env: own } = sshHome(home, configWith(locked, known));

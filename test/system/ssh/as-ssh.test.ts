@@ -61,8 +61,7 @@ describe('as for ssh,', needs('sshd'), () => {
     const read = (name = 'web') => fleet.peer(name).shell.read(hello);
     const says = (name?: string) =>
       read(name).then((outcome) => ('why' in outcome ? outcome.why.text : outcome.stdout));
-    const saysSoon = (what: string | RegExp, name?: string) =>
-      expect.poll(() => says(name), { timeout: 20_000 }).toMatch(what);
+    const saysSoon = (what: string | RegExp, name?: string) => expect.poll(() => says(name)).toMatch(what);
     return { fleet, read, says, saysSoon };
   };
   const sshGetsIn = () => spawnSync('ssh', ['-o', 'BatchMode=yes', 'web', 'true']).status === 0;
@@ -128,7 +127,7 @@ describe('as for ssh,', needs('sshd'), () => {
     onTestFinished(slow.stop);
     const { clock, advance } = fakeClock();
     const said = (await connect(`Port ${slow.port}|UserKnownHostsFile ${slow.knownHosts}`, { clock })).says();
-    await expect.poll(() => existsSync(at('asked')), { timeout: 20_000 }).toBe(true);
+    await expect.poll(() => existsSync(at('asked'))).toBe(true);
     await advance(60_000);
     writeFileSync(at('go'), '');
     expect(await said).toBe('hello');

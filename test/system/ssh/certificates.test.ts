@@ -41,7 +41,7 @@ describe('a login by', needs('sshd'), () => {
   };
   const saysSoon = async (peer: HostConfig, parts: Partial<FleetParts>) => {
     const { shell } = fleetWith(peer, parts);
-    await expect.poll(() => shell.read(hello), { timeout: 20_000 }).toMatchObject({ stdout: 'hello' });
+    await expect.poll(() => shell.read(hello)).toMatchObject({ stdout: 'hello' });
   };
   const certify = (file: string) =>
     ssh('ssh-keygen', '-q', '-s', join(folder.path, 'ca'), '-I', 'test', '-n', host.user, `${file}.pub`);
@@ -67,7 +67,7 @@ describe('a login by', needs('sshd'), () => {
       host.authorize([readFileSync(`${file}.pub`, 'utf8')]);
       expect(await says([], { agent: socket })).toMatchObject(bySsh2);
       ssh('ssh-add', '-D');
-      ssh('ssh-keygen', '-q', '-p', '-N', 'open it', '-f', file);
+      ssh('ssh-keygen', '-q', '-p', '-a', '1', '-N', 'open it', '-f', file);
       rmSync(`${file}-cert.pub`);
       await saysSoon(peerBehind(host, { identity: [file] }), person(['open it']));
     },
@@ -92,6 +92,6 @@ describe('a login by', needs('sshd'), () => {
     certify(file);
     const someone = person([null]);
     await fleetWith(peerBehind(strict, { identity: [file] }), someone).shell.read(hello);
-    await expect.poll(() => someone.asked, { timeout: 20_000 }).toEqual([expect.stringMatching(/password$/)]);
+    await expect.poll(() => someone.asked).toEqual([expect.stringMatching(/password$/)]);
   });
 });

@@ -57,7 +57,7 @@ describe('a change is reported as', () => {
   it('unsent if the connection breaks before the server opened a session', () =>
     onSsh2({ session: 'ignore' }, async (shell, server) => {
       const outcome = shell.change(change('true'));
-      await expect.poll(() => server.sessions().asked, { timeout: 20_000 }).toBe(1);
+      await expect.poll(() => server.sessions().asked).toBe(1);
       server.cut();
       expect(summary(await outcome)).toBe('unsent closed');
     }));
@@ -84,7 +84,7 @@ describe('a change is reported as', () => {
 it('closes each session in which the server refused a command', () =>
   onSsh2({ exec: 'forbid' }, async (shell, server) => {
     for (let times = 0; times < 12; times += 1) await shell.change(change('true'));
-    await expect.poll(() => server.sessions(), { timeout: 20_000 }).toEqual({ asked: 12, closed: 12 });
+    await expect.poll(() => server.sessions()).toEqual({ asked: 12, closed: 12 });
   }));
 
 describe('on sshd', needs('sshd'), () => {
@@ -93,7 +93,7 @@ describe('on sshd', needs('sshd'), () => {
       const lines: string[] = [];
       const open = () => shell.open(change('echo open; cat'), (line) => void lines.push(line));
       const channels = [open(), open(), open(), open()];
-      await expect.poll(() => lines.length, { timeout: 20_000 }).toBe(4);
+      await expect.poll(() => lines.length).toBe(4);
       expect(await shell.change(change('true'))).toMatchObject({
         kind: 'unsent',
         why: { kind: 'refused', text: expect.stringContaining('4 are open (MaxSessions)') },
@@ -109,7 +109,7 @@ describe('on sshd', needs('sshd'), () => {
     on(await startSshd(['MaxSessions 1']), async (shell, sshd, fleet) => {
       const lines: string[] = [];
       const channel = shell.open(change('echo open; cat'), (line) => void lines.push(line));
-      await expect.poll(() => lines.length, { timeout: 20_000 }).toBe(1);
+      await expect.poll(() => lines.length).toBe(1);
       sshd.authorize([]);
       expect(summary(await shell.change(change('true')))).toBe('unsent refused, answered');
       sshd.authorize([sshd.clientKey.publicKey]);
@@ -140,7 +140,7 @@ describe('on sshd', needs('sshd'), () => {
       const lines: string[] = [];
       const channel = shell.open(change('cat'), (line) => lines.push(line));
       channel.write('1\n');
-      await expect.poll(() => lines, { timeout: 20_000 }).toEqual(['1']);
+      await expect.poll(() => lines).toEqual(['1']);
       sshd.signal('SIGSTOP');
       let outcome: Outcome | null = null;
       void channel.ended.then((ended) => {
@@ -151,6 +151,6 @@ describe('on sshd', needs('sshd'), () => {
         await tunnel.get({ host: '127.0.0.1', port: 6784 }, { path: '/report', timeout: 500 });
         return outcome;
       };
-      await expect.poll(poll, { timeout: 30_000 }).toMatchObject({ kind: 'lost', why: { kind: 'timeout' } });
+      await expect.poll(poll).toMatchObject({ kind: 'lost', why: { kind: 'timeout' } });
     }));
 });

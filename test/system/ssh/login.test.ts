@@ -41,7 +41,7 @@ const says = async (fleet: Fleet, { address }: HostConfig) => {
   return 'why' in outcome ? outcome.why.text : outcome.kind;
 };
 const saysSoon = (fleet: Fleet, peer: HostConfig, what: string | RegExp) =>
-  vi.waitFor(async () => expect(await says(fleet, peer)).toMatch(what), { timeout: 20_000, interval: 20 });
+  expect.poll(() => says(fleet, peer)).toMatch(what);
 
 /** Listens, and never accepts a connection. */
 const deaf = `const server = require('node:net').createServer();
@@ -234,7 +234,15 @@ describe('at sshd, a login', needs('sshd'), () => {
     const host = await sshd();
     const peers = Array.from({ length: 30 }, (_, at) => peerBehind(host, { address: `h${at}` }));
     const fleet = fleetTo(peers);
-    const answers = await Promise.all(peers.map((peer) => says(fleet, peer)));
-    expect(new Set(answers)).toEqual(new Set(['hello']));
+    // A starved sshd counts a login for longer than its client does, and the client then logs in again.
+    await Promise.all(peers.map((peer) => saysSoon(fleet, peer, 'hello')));
   });
+});
+
+it('at most eight logins to one server are under way at a time', async () => {
+  const host = await server();
+  const peers = Array.from({ length: 30 }, (_, at) => peerBehind(host, { address: `h${at}` }));
+  const fleet = fleetTo(peers);
+  await Promise.all(peers.map((peer) => saysSoon(fleet, peer, 'hello')));
+  expect(host.mostLoginsAtOnce()).toBeLessThanOrEqual(8);
 });

@@ -40,7 +40,7 @@ const open = (given: Given, paint: PaintOptions = { color: false, ascii: false }
     screen.stdout.emit('resize');
   };
   resize(80, 24);
-  const shows = (pattern: RegExp) => expect.poll(text, { timeout: 20_000 }).toMatch(pattern);
+  const shows = (pattern: RegExp) => expect.poll(text).toMatch(pattern);
   return { ...screen, ...calls, overview, text, resize, shows };
 };
 
