@@ -6,6 +6,17 @@ declare -A needs=() commands=() results=()
 steps=() chosen=() times=() problems=()
 # The folders to remove at the end.
 temporary=()
+# The folder in which each step that has passed leaves its time. Empty if nothing is remembered.
+passed_dir=
+
+# Lets a later run go on where this one ends. That holds only for a commit, and never with uncommitted files.
+remember_passes() {
+  commit=$(git rev-parse HEAD)
+  if is_at_commit; then passed_dir=$(git rev-parse --git-path "ci-passed/$commit"); mkdir -p "$passed_dir"
+  else echo 'There are uncommitted files, so this run neither uses nor keeps results.'; fi
+}
+
+is_at_commit() { [ "$(git rev-parse HEAD)" = "$commit" ] && [ -z "$(git status --porcelain)" ]; }
 
 # setup NAME NEED... -- COMMAND...: declares work that only runs if a step needs it.
 setup() {
@@ -28,6 +39,7 @@ step() {
 run_once() {
   local name=$1 need began code
   [ -z "${results[$name]:-}" ] || return 0
+  [ -z "$passed_dir" ] || rm -f "$passed_dir/${name/\//-}"
   for need in ${needs[$name]}; do
     run_once "$need"
     [ "${results[$need]}" != passed ] || continue
@@ -43,7 +55,10 @@ run_once() {
   set -e
   times+=("$(printf '%5d s  %s' $((SECONDS - began)) "$name")")
   results[$name]=passed
-  [ "$code" != 0 ] || return 0
+  if [ "$code" = 0 ]; then
+    if [ -n "$passed_dir" ] && is_at_commit; then echo "${times[-1]}" >"$passed_dir/${name/\//-}"; fi
+    return 0
+  fi
   results[$name]=failed
   problems+=("$name failed with exit code $code.")
 }
@@ -61,15 +76,22 @@ report() {
 
 is_in() { [[ $1 != *' '* && " ${*:2} " == *" $1 "* ]]; }
 
-# run_steps [NAME...]: runs these steps, or all. Exits with 1 if one has not passed, and with 2 if a name is unknown.
+# run_steps [NAME...]: runs these steps, or all that have yet to pass. NAME also stands for all steps NAME/PART.
+# Exits with 1 if one has not passed, and with 2 if a name is unknown.
 run_steps() {
   local name
   for name; do
-    is_in "$name" "${steps[@]}" && continue
+    is_in "$name" "${steps[@]}" "${steps[@]%/*}" && continue
     printf 'There is no step "%s", so nothing was run. The steps are:\n  %s\n' "$name" "${steps[*]}" >&2
     exit 2
   done
-  for name in "${steps[@]}"; do if [ $# = 0 ] || is_in "$name" "$@"; then chosen+=("$name"); fi; done
+  for name in "${steps[@]}"; do
+    if [ $# = 0 ] || is_in "$name" "$@" || is_in "${name%/*}" "$@"; then chosen+=("$name"); fi
+    if [ $# = 0 ] && [ -n "$passed_dir" ] && [ -s "$passed_dir/${name/\//-}" ]; then
+      results[$name]=passed
+      times+=("$(cat "$passed_dir/${name/\//-}"), in an earlier run")
+    fi
+  done
   # A test runner ends with an exit code after Ctrl-C, and the next step would start.
   trap 'exit 130' INT
   for name in "${chosen[@]}"; do run_once "$name"; done

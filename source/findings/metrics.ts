@@ -110,7 +110,7 @@ export const metrics: readonly Metric[] = [
   ],
   [
     'not_checked',
-    'The number of peers on which a subject was not checked, for each cause. For the lock it is 1.',
+    'The number of hosts on which a subject was not checked, for each cause. For the lock it is 1.',
     ifAnswered(({ view, lock }) =>
       groupsBy(gapsWithLock(view, lock), ({ subject, cause }) => `${subject} ${cause}`).map((same) =>
         sample(same.length, { subject: same[0].subject, cause: same[0].cause }),

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { needs } from '../support/runner/requirements.ts';
+import { temporaryFolder } from '../support/ssh/keys.ts';
 
 const bash = (...args: readonly string[]) => {
   const { status, stdout, stderr } = spawnSync('bash', args, { encoding: 'utf8' });
@@ -18,6 +19,9 @@ step halfway -- fails_halfway
 step needy tools broken-tools -- echo ran needy
 step two tools -- echo ran two
 run_steps "$@"`;
+
+const COMMIT =
+  'git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -q --allow-empty -m test';
 
 /** Runs the steps of a script, and returns what ran and what the report says has not passed. */
 const run = (names: readonly string[], script = STAND_INS) => {
@@ -55,6 +59,25 @@ describe('the steps of CI', needs('Linux'), () => {
       ran: ['tools', 'one  word'],
       problems: ['To repeat these steps:', '  ci halfway needy two'],
     });
+  });
+
+  it('can be named by their group', () => {
+    const script = STAND_INS.replace('step one', 'step real/one').replace('step two', 'step real/two');
+    expect(run(['real'], script).ran).toEqual(['tools', 'one  word', 'two']);
+  });
+
+  it.each<[string, string, string[], string[]]>([
+    ['go on with those that have not passed, and their setup', ':', [], ['first half', 'tools']],
+    ['run again if they are named', ':', ['two'], ['tools', 'two']],
+    ['begin anew for another commit', COMMIT, [], ['tools', 'one  word', 'first half', 'two']],
+    ['begin anew beside an uncommitted file', 'touch new', [], ['tools', 'one  word', 'first half', 'two']],
+  ])('%s', needs('git'), (_, meanwhile, names, ran) => {
+    const { path, remove } = temporaryFolder();
+    onTestFinished(remove);
+    const after = (command: string) =>
+      STAND_INS.replace('run_steps', `cd ${path}; ${command}; remember_passes; run_steps`);
+    run([], after(`git init -q; ${COMMIT}`));
+    expect(run(names, after(meanwhile)).ran).toEqual(ran);
   });
 
   it.each(['tools', 'on', 'one halfway', '*', ''])('do not begin if one is called %j', (name) => {

@@ -1,7 +1,9 @@
 import { it } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import { bringPeersBack } from './advice.ts';
-import { drawSite, formatChoices, parseChoices, parseSeeds, usualSeeds } from './draw.ts';
+import { drawSite, formatChoices, parseChoices, parseSeeds } from './draw.ts';
 import { makeChange } from './make-change.ts';
+import { seedsOfRelease } from './selection.ts';
 import { onSite, repeatCommand, Site } from './site.ts';
 import {
   expectClusterSurvivesReboot,
@@ -29,11 +31,11 @@ const maintain = async (site: Site, variants: readonly Variant[]): Promise<void>
   await expectNoFalseFinding(site);
 };
 
-const { SEEDS = usualSeeds, TRAITS = '' } = process.env;
+const { SEEDS = seedsOfRelease(manifest.version).join(), TRAITS = '' } = process.env;
 
 for (const seed of parseSeeds(SEEDS)) {
   const { choices, layout, variants } = drawSite(seed, parseChoices(TRAITS));
-  it.concurrent(`site ${seed}`, async () => {
+  it.concurrent(`site ${seed} with weave ${layout.version}`, async () => {
     const site = new Site(`site-${seed}`, layout);
     const traits = formatChoices(choices);
     site.operator.note(traits);

@@ -43,6 +43,7 @@ export const requirements = {
   flock: program('flock', 'util-linux'),
   bash: program('bash'),
   curl: program('curl'),
+  git: program('git'),
   fish: program('fish'),
   zsh: program('zsh'),
   promtool: program('promtool', 'promtool, or prometheus on Debian 12'),
