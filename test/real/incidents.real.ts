@@ -1,4 +1,5 @@
 import { it } from 'vitest';
+import manifest from '../../package.json' with { type: 'json' };
 import { asByHand } from './incidents/as-by-hand.ts';
 import { busyCluster } from './incidents/busy-cluster.ts';
 import { cannotStart } from './incidents/cannot-start.ts';
@@ -23,6 +24,7 @@ import { takenPort } from './incidents/taken-port.ts';
 import { twoSubnets } from './incidents/two-subnets.ts';
 import { unfitHost } from './incidents/unfit-host.ts';
 import { usualLayout } from './layout.ts';
+import { chooseIncidents } from './selection.ts';
 import { onSite, repeatCommand, Site } from './site.ts';
 
 const incidents = {
@@ -56,10 +58,12 @@ const incidents = {
   'create-on-docker-29': createOnDocker29,
 };
 
+const chosen = chooseIncidents(Object.keys(incidents), manifest.version, process.env.INCIDENTS);
+
 for (const [name, { play, otherRelease, ...layout }] of Object.entries(incidents))
-  it.concurrent(name, async () => {
+  it.runIf(chosen.includes(name)).concurrent(name, async () => {
     const site = new Site(name, { ...usualLayout, ...layout });
-    await onSite(site, [repeatCommand(['incidents', '-t', name])], async () => {
+    await onSite(site, [repeatCommand(['incidents'], { INCIDENTS: name })], async () => {
       await site.build([{ otherRelease }]);
       await play(site);
     });
