@@ -4,6 +4,7 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
+import { withRevival } from './applications/left-behind.ts';
 import { withRestoreSteps } from './applications/steps.ts';
 import { withApplicationChecks } from './applications/watch.ts';
 import { readsOn } from './checks/check.ts';
@@ -176,7 +177,7 @@ function withSharedSteps(
       spec.members === 'new' ? restored : withHookSteps(restored, saved, hooked, testedHosts.joining);
     const inJobs = withJobs(withHooks, runId);
     const tested = withTrafficTests(withWayInChecks(inJobs, hosts), testedHosts);
-    return withReadyChecks(withApplicationChecks(tested, saved, hosts, change), saved, hooked);
+    return withReadyChecks(withApplicationChecks(withRevival(tested, saved, hosts), saved, hosts, change), saved, hooked);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));

@@ -48,6 +48,8 @@ export type Checklist = {
   readonly titleWithout?: { readonly step: string; readonly title: Message };
   /** Returns the steps, of which the first is a `preCheck`. What a step saves may add steps, but only after it. */
   readonly steps: (saved: SavedState) => readonly Step[];
+  /** Set if a person works on each host in turn. The screens then list the hosts instead of the steps. */
+  readonly isPatchDay?: boolean;
   /** Lines that the plan shows below the title. */
   readonly about?: readonly Message[];
   /** Returns further lines for the plan, which depend on what the hosts say. */

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { tryParseJson } from '../base/text/json.ts';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
-import { loggedDowntime, loggedOutage } from './outage.ts';
+import { loggedAddressChange, loggedDowntime, loggedOutage } from './outage.ts';
 
 // The format of the journal: the log that this machine keeps of a change, with one JSON entry
 // on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
@@ -180,6 +180,7 @@ const closed = entrySchema('closed', {
   proved: z.boolean().optional(),
   /** The applications that have ended during the change, and held nothing up. */
   ended: text.optional(),
+  addressChanges: z.array(loggedAddressChange).readonly().optional().catch(undefined),
   /** What the final check could not look at or prove, as sentences. */
   notChecked: z.array(text).optional(),
   /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */

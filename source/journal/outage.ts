@@ -34,6 +34,8 @@ export const loggedDowntime = z
     host: z.string(),
     /** The unit or container. */
     name: z.string(),
+    /** The unit that runs the container. */
+    unit: z.string().optional(),
     /** The time from the stop of weave until it ran, or was healthy, again. Null until that is seen. */
     seconds: z.number().nullable(),
     /** Set if Docker no longer had the first health check that passed. */
@@ -43,3 +45,20 @@ export const loggedDowntime = z
 
 /** A time in which an application was away during a change. */
 export type LoggedDowntime = z.infer<typeof loggedDowntime>;
+
+/** The schema of `LoggedAddressChange`. */
+export const loggedAddressChange = z
+  .object({
+    host: z.string(),
+    name: z.string(),
+    from: z.string(),
+    to: z.string(),
+    /** Who was connected to it when the plan was made. */
+    clients: z
+      .array(z.object({ address: z.string(), host: z.string().nullable(), container: z.string().nullable() }))
+      .readonly(),
+  })
+  .readonly();
+
+/** A container that has come back with another address. */
+export type LoggedAddressChange = z.infer<typeof loggedAddressChange>;

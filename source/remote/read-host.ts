@@ -104,13 +104,20 @@ const probeInput = (script: string, variables: Readonly<Record<string, string>>)
 };
 
 /** The extras whose code only `scripts/probe-extended.sh` has. */
-const EXTENDED: readonly Extra[] = ['upgrade', 'packages', 'applications', 'sockets', 'ready'];
+const EXTENDED: readonly Extra[] = ['upgrade', 'packages', 'applications', 'sockets', 'ready', 'placement'];
+
+/** Docker's format for what ties a container to its host. Of its environment, only `WEAVE_CIDR` leaves the host. */
+export const PLACEMENT_FORMAT =
+  '{{printf "%.12s" .ID}} {{range .NetworkSettings.Networks}}{{with .IPAMConfig}}{{.IPv4Address}} {{end}}{{end}}' +
+  '{{range .Config.Env}}{{if eq (printf "%.11s" .) "WEAVE_CIDR="}}{{printf "%q" .}}{{end}}{{end}} |' +
+  '{{range .Mounts}}{{if .RW}} {{printf "%q" (or .Name .Source)}}{{end}}{{end}}';
 
 const PROBE = probeInput(scripts.probe, PROBE_VARIABLES);
 const EXTENDED_PROBE = probeInput(scripts.probeExtended, {
   ...PROBE_VARIABLES,
   ...APPLICATION_QUERIES,
   READY_SECONDS: String(READY_TIME / 1000),
+  PLACEMENT_FORMAT,
 });
 
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;

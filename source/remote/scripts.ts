@@ -73,6 +73,7 @@ import probeHooks from './scripts/probe/hooks.sh' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeReady from './scripts/probe/ready.sh' with { type: 'text' };
+import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
 import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
 import probeScrubAwk from './scripts/probe/scrub.awk' with { type: 'text' };
@@ -108,6 +109,7 @@ import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
 import weaveReset from './scripts/weave/reset.sh' with { type: 'text' };
 import weaveRestart from './scripts/weave/restart.sh' with { type: 'text' };
 import weaveRestore from './scripts/weave/restore.sh' with { type: 'text' };
+import weaveRevive from './scripts/weave/revive.sh' with { type: 'text' };
 import weaveRmpeer from './scripts/weave/rmpeer.sh' with { type: 'text' };
 import weave from './scripts/weave/run.sh' with { type: 'text' };
 import weaveStop from './scripts/weave/stop.sh' with { type: 'text' };
@@ -168,6 +170,7 @@ const includes = {
   'probe/applications.sh': probeApplications,
   'probe/hex.awk': probeHexAwk,
   'probe/sockets.awk': probeSocketsAwk,
+  'probe/placement.sh': probePlacement,
   'probe/sockets.sh': probeSockets,
   'probe/hooks.sh': probeHooks,
   'probe/ready.sh': probeReady,
@@ -237,6 +240,7 @@ export const scripts = {
   weaveReset: assemble(weaveReset),
   weaveRestart: assemble(weaveRestart),
   weaveRestore: assemble(weaveRestore),
+  weaveRevive: assemble(weaveRevive),
   weaveRmpeer: assemble(weaveRmpeer),
   weaveStop: assemble(weaveStop),
   weaveWipe: assemble(weaveWipe),

@@ -91,6 +91,7 @@ function changePanel(
   return describeChange(change.run, change.steps, change.now, {
     ticket: isTypingTicket ? null : (planned?.reason ?? ''),
     log: change.log,
+    lockExit: change.lockExit,
     evidence: () => watchedEvidence({ lock, model }),
     keepsLog: !model.inventory.copy,
     starting: planned === null ? null : lock.busy,

@@ -43,7 +43,7 @@ describe('in simulated time', () => {
     await confirm(change, `stop:${h1}`);
     await untilShown(change, /^waiting\n.*shop-1 on h1 is unhealthy/s);
     await confirm(change, `stop:${h2}`, { rest: true });
-    await untilShown(change, /^done.*Downtime +h3: .*shop-3 (2\d|3\d) s/s);
+    await untilShown(change, /^done.*Downtime .*shop-3 (2\d|3\d) s/s);
     expect([[...counts], serving(site)]).toEqual([
       [3, 2],
       [true, true, true],

@@ -101,3 +101,16 @@ export const formatNameRange = (names: readonly string[]): string => {
 /** Lists names, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
 export const namesWithVerb = (names: readonly string[], singular: string, pluralForm: string): string =>
   `${listNames(names)} ${names.length === 1 ? singular : pluralForm}`;
+
+/** Formats a wait. Unlike `formatDuration`, it keeps moving after the first minute. */
+export const formatClock = (ms: number): string =>
+  ms < 60_000 ? formatDuration(ms) : `${Math.floor(ms / 60_000)} min ${formatDuration(ms % 60_000)}`;
+
+/** Lists the first `most` of `total` items, and counts the rest: `a, b and 3 more`. */
+export function listUpTo(items: readonly Message[], most: number, total = items.length): Message {
+  const named = items.slice(0, most);
+  const shown = total > named.length ? [...named, `${formatCount(total - named.length)} more`] : named;
+  return shown.length < 2
+    ? (shown[0] ?? '')
+    : msg`${joinMessages(shown.slice(0, -1), ', ')} and ${shown.at(-1)}`;
+}

@@ -115,6 +115,16 @@ function gapsOf({ host, facts, listing }: Site, isStopped: boolean): readonly Ga
   return gaps.flatMap((gap) => (gap ? { ...gap, host } : []));
 }
 
+/** Returns those of these names that no host but `leaving` serves, and whether the names of all others are known. */
+export function findUnserved(context: CheckContext, names: readonly string[], leaving: HostAddress) {
+  const sites = listSites(context).filter(({ host }) => host !== leaving);
+  const served = indexNames(sites);
+  return {
+    names: names.filter((name) => !served.has(name)),
+    isCertain: sites.every((site) => gapsOf(site, false).length === 0),
+  };
+}
+
 /** Returns the items for which `isFirst` holds before the others. */
 const first = <T>(items: readonly T[], isFirst: (item: T) => boolean): readonly T[] =>
   items.toSorted((one, other) => Number(isFirst(other)) - Number(isFirst(one)));

@@ -1,7 +1,8 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listHosts, plural } from '../../base/text/formatting.ts';
-import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { listHosts, listUpTo, plural } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
+import { distinctNames, listOrCount, type Placed, type Row } from '../describe/row.ts';
 import type { Affected, AffectedConnection, RemoteEnd } from './affected.ts';
 
 /** How many containers in use, and how many of their clients or of the other names, a plan lists. */
@@ -11,14 +12,7 @@ const MAX_NAMED = 3;
 /** The most other ends that the whole list has for one container. JSON has all. */
 const MAX_DETAILED = 50;
 
-function listUpTo(items: readonly Message[], most: number): Message {
-  const shown = items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items;
-  return shown.length < 2
-    ? (shown[0] ?? '')
-    : msg`${joinMessages(shown.slice(0, -1), ', ')} and ${shown.at(-1)}`;
-}
-
-function describeEnd({ address, host, container }: RemoteEnd): Message {
+export function describeEnd({ address, host, container }: RemoteEnd): Message {
   if (host === null) return address;
   return container === null ? msg`the host ${hostRef(host)}` : msg`${container} on ${hostRef(host)}`;
 }
@@ -65,7 +59,58 @@ function describeSoleNames(
 
 const ONE_MOMENT = "This is one moment's view: no connection doesn't prove that nobody needs a name.";
 
-/** Sums up who is affected in a few lines, however many there are. `whereAll` says how to see the whole list. */
+const distinctEnds = (connections: readonly AffectedConnection[]): readonly Message[] =>
+  uniqueMessages(connections.map(({ remote }) => describeEnd(remote)));
+
+/** Returns the containers of these connections if each is both a server and a client, as in a replicated database. */
+function mutualUsers({ connections }: Affected): readonly Message[] | null {
+  const pairs = connections.map(({ host, container, remote, direction }) => {
+    const ends = [
+      { host, name: container },
+      { host: remote.host ?? '', name: remote.container ?? '' },
+    ] as const;
+    return direction === 'incoming' ? ends : ([ends[1], ends[0]] as const);
+  });
+  const distinct = (all: readonly Placed[]) =>
+    groupsBy(all, ({ host, name }) => `${host} ${name}`).map(([one]) => one);
+  const all = distinct(pairs.flat());
+  const isMutual = ([0, 1] as const).every(
+    (side) => distinct(pairs.map((pair) => pair[side])).length === all.length,
+  );
+  return isMutual && all.length > 0 && all.every(({ name }) => name !== '') ? distinctNames(all) : null;
+}
+
+function connectionRows(affected: Affected): readonly Row[] {
+  const members = mutualUsers(affected);
+  if (members)
+    return [
+      { label: 'In use', text: (most) => msg`${listOrCount(members, most, 'container')} use each other` },
+    ];
+  const clients = distinctEnds(usesIn(affected, 'incoming').flat());
+  if (clients.length > 0)
+    return [
+      { label: 'In use by', text: (most) => msg`${listOrCount(clients, most, 'client')}, at this moment` },
+    ];
+  const servers = distinctEnds(affected.connections);
+  if (servers.length === 0) return [];
+  return [
+    { label: 'Talks to', text: (most) => msg`${listOrCount(servers, most, 'server')}, at this moment` },
+  ];
+}
+
+/** Returns the rows of a plan about who is affected. */
+export function affectedRows(affected: Affected): readonly Row[] {
+  const names = affected.soleNames.map(({ name, isInUse }) => (isInUse ? `${name} (in use)` : name));
+  const inUse = affected.soleNames.filter(({ isInUse }) => isInUse).length;
+  const count = `${plural(names.length, 'name')}${inUse > 0 ? `, ${inUse} in use` : ''}`;
+  const soleNames: Row = {
+    label: 'No replica',
+    text: (most) => (most === 0 ? count : listUpTo(names, most)),
+  };
+  return [...connectionRows(affected), ...(names.length > 0 ? [soleNames] : [])];
+}
+
+/** Sums up who is affected in a few sentences, however many there are. `whereAll` says how to see the whole list. */
 export function summarizeAffected(affected: Affected, whereAll: string): readonly Message[] {
   const [used, using] = [usesIn(affected, 'incoming'), usesIn(affected, 'outgoing')];
   const shown = used.slice(0, MAX_USED);

@@ -2,7 +2,9 @@ import { rangesOverlap } from '../../host/address.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
 import { relinkCommands, survivesReset } from '../../host/containers.ts';
 import { knownValue } from '../../host/facts/known.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
+import { type ContainerAction, typedAction } from '../../remote/revive.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import type { Attachment } from './baseline.ts';
@@ -10,35 +12,50 @@ import type { Comparison } from './compare.ts';
 import { isRestarting } from './health.ts';
 import { unitOn } from './running.ts';
 import { typedSystemctl } from './stopped-units.ts';
-import { isRunning, type SeenContainer } from './workload.ts';
+import { isRunning, type SeenContainer, workloadOn } from './workload.ts';
 
 // Chooses the commands that bring an application back. No verdict depends on them.
 
-/** Weave gives an address in its default `subnet` by itself. */
-function attachCommand(name: string, { addresses }: Attachment, subnet: string): string {
+/**
+ * Returns the addresses with which to attach a container again. They may be fixed ones, so it asks for the same, unless
+ * weave has forgotten them or given one away. Weave then chooses in its default subnet.
+ */
+function addressesToClaim(
+  context: CheckContext,
+  host: HostAddress,
+  { addresses }: Attachment,
+  wasReset: boolean,
+): readonly string[] {
+  const subnet = lookUpHost(context, host).report?.ipam?.defaultSubnet ?? '';
   const prefixLength = (cidr: string) => cidr.split('/')[1];
   const isDefault = (address: string) =>
     prefixLength(address) === prefixLength(subnet) && rangesOverlap(address, subnet);
-  return addresses.every(isDefault) ? `weave attach ${name}` : `weave attach ${addresses.join(' ')} ${name}`;
+  const isTaken = (address: string) =>
+    workloadOn(context, host).containers?.some(({ link }) => link?.addresses.includes(address));
+  return addresses.every(isDefault) && (wasReset || addresses.some(isTaken)) ? [] : addresses;
 }
 
-function containerCommands(
+/** Returns what brings a container back that no unit runs. */
+export function containerActions(
+  context: CheckContext,
+  host: HostAddress,
   container: SeenContainer,
   before: Attachment | null,
-  subnet: string,
   wasReset: boolean,
-) {
-  const { name, link } = container;
-  if (link?.brokenLink) return relinkCommands(link);
-  const start = isRunning(container) ? [] : [`docker start ${name}`];
+): readonly ContainerAction[] {
+  const { name } = container;
+  const start = isRunning(container) ? [] : [{ verb: 'start', name } as const];
   switch (before?.method) {
     case 'proxy':
     case 'sidecar':
-      return isRunning(container) ? [`docker restart ${name}`] : start;
+      return isRunning(container) ? [{ verb: 'restart', name }] : start;
     case 'attach':
-      return [...start, attachCommand(name, before, subnet)];
+      return [
+        ...start,
+        { verb: 'attach', name, addresses: addressesToClaim(context, host, before, wasReset) },
+      ];
     case 'plugin':
-      return wasReset || isRunning(container) ? [`docker network connect weave ${name}`, ...start] : start;
+      return wasReset || isRunning(container) ? [{ verb: 'connect', name }, ...start] : start;
     default:
       return start;
   }
@@ -69,10 +86,11 @@ export function repairCommands(
   const owner = unitOn(context, host, application.unit);
   if (owner) return startUnitCommands(owner);
   if (!current) return null;
-  const { report, facts } = lookUpHost(context, host);
+  if (current.link?.brokenLink) return relinkCommands(current.link);
+  const { facts } = lookUpHost(context, host);
   const { attachment } = application;
   const lacksEntryPoint =
     wasReset && attachment?.method === 'proxy' && !survivesReset(knownValue(facts?.containers), current.id);
-  if (lacksEntryPoint && !current.link?.brokenLink) return null;
-  return containerCommands(current, attachment, report?.ipam?.defaultSubnet ?? '', wasReset);
+  if (lacksEntryPoint) return null;
+  return containerActions(context, host, current, attachment, wasReset).map((action) => typedAction(action));
 }

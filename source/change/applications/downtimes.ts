@@ -1,11 +1,13 @@
 import { groupsBy } from '../../base/majority.ts';
-import { formatCount } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { formatCount, plural } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedDowntime } from '../../journal/outage.ts';
+import { distinctNames, type Summary } from '../describe/row.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import type { Baseline } from './baseline.ts';
+import { isContainer, savedBaseline } from './baseline.ts';
 import type { Comparison } from './compare.ts';
 
 // Measures how long each application was away: from the stop of weave until it ran, or was healthy, again.
@@ -73,14 +75,45 @@ export function saveDowntimes(
 
 /** Returns the downtimes on these hosts for the log. */
 export const currentDowntimes = (saved: SavedState, ids: readonly HostAddress[]): readonly LoggedDowntime[] =>
-  ids.flatMap((host) =>
-    savedDowntimes(saved, host).map(({ since: _, ...downtime }) => ({ host, ...downtime })),
-  );
+  ids.flatMap((host) => {
+    const units = new Map(
+      savedBaseline(saved, host)
+        ?.applications.filter(isContainer)
+        .map(({ name, unit }) => [name, unit]),
+    );
+    return savedDowntimes(saved, host).map(({ since: _, ...downtime }) => {
+      const unit = units.get(downtime.name);
+      return { host, ...downtime, ...(unit && { unit }) };
+    });
+  });
 
-const describeDowntime = ({ name, seconds, isUpperBound }: LoggedDowntime): string =>
-  seconds === null
-    ? `${name} not seen back`
-    : `${name} ${isUpperBound ? 'at most ' : ''}${formatCount(seconds)} s`;
+const describeLength = ({ seconds, isUpperBound }: LoggedDowntime): string =>
+  seconds === null ? 'not seen back' : `${isUpperBound ? 'at most ' : ''}${formatCount(seconds)} s`;
+
+const describeDowntime = (downtime: LoggedDowntime): string => `${downtime.name} ${describeLength(downtime)}`;
+
+const LONGEST_FEW = 3;
+
+/** Sums the downtimes up for the last screen: the longest of each application. A container stands for its unit. */
+export function summarizeDowntimes(downtimes: readonly LoggedDowntime[]): readonly Summary[] {
+  const lengthOf = ({ seconds }: LoggedDowntime) => seconds ?? Number.MAX_SAFE_INTEGER;
+  const owners = new Set(downtimes.map(({ host, unit }) => `${host} ${unit}`));
+  const sorted = downtimes
+    .filter(({ host, name, seconds }) => seconds === null || !owners.has(`${host} ${name}`))
+    .sort((a, b) => lengthOf(b) - lengthOf(a));
+  const all = groupsBy(sorted, ({ host, name }) => `${host} ${name}`).map(([one]) => one);
+  const [longest] = all;
+  if (longest === undefined) return [];
+  const names = distinctNames(all);
+  const summary: Summary = (most) => {
+    const figures = all
+      .slice(0, all.length > most ? Math.min(most, LONGEST_FEW) : most)
+      .map((one, at) => msg`${names[at]} ${describeLength(one)}`);
+    const list = most === 0 ? describeLength(longest) : joinMessages(figures, ', ');
+    return all.length > most ? msg`${plural(all.length, 'application')}; longest: ${list}` : list;
+  };
+  return [summary];
+}
 
 /** Says for a record how long the applications of each host were away. */
 export const describeDowntimes = (downtimes: readonly LoggedDowntime[]): readonly Message[] =>

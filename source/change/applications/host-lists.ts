@@ -4,6 +4,7 @@ import { splitFirstWord } from '../../host/probe-fields.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { defineState, flagField, type SavedState, saveEach, withoutFields } from '../saved-state.ts';
 import { crowdsLockRecord } from './additions/saved-additions.ts';
+import { addressState } from './addresses.ts';
 import { baselineState, NEVER_STOPPED, saveBaseline, savedBaseline } from './baseline.ts';
 import { decisionState } from './decisions.ts';
 import { downtimeState } from './downtimes.ts';
@@ -16,7 +17,7 @@ import { applicationsOn } from './running.ts';
 const listState = defineState({ areOnHosts: flagField('applications-on-hosts') });
 
 const keysOf = (id: HostAddress): readonly string[] =>
-  [baselineState, decisionState, downtimeState, endedState].flatMap((state) => state.keys(id));
+  [baselineState, decisionState, downtimeState, endedState, addressState].flatMap((state) => state.keys(id));
 
 const partOf = (saved: SavedState, id: HostAddress): SavedState =>
   Object.fromEntries(keysOf(id).flatMap((key) => (saved[key] ? [[key, saved[key]]] : [])));

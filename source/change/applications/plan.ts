@@ -1,7 +1,6 @@
-import { formatDuration, formatTimeout, listHosts } from '../../base/text/formatting.ts';
-import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { ApplicationFacts } from '../../host/applications/application-facts.ts';
-import { findDependents, isFinishedWork } from '../../host/applications/dependents.ts';
+import { findDependents } from '../../host/applications/dependents.ts';
 import { findStarters, type Starter } from '../../host/applications/starters.ts';
 import { isUp } from '../../host/applications/units.ts';
 import { whyUnknown } from '../../host/facts/fact-gaps.ts';
@@ -25,121 +24,23 @@ import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { commandOf, hostAddresses, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
 import { DISABLE_STEP_ID } from '../steps/unit.ts';
-import { findAtRisk, restartedHosts } from './additions/at-risk.ts';
-import { describeAtRisk, listSome } from './additions/describe.ts';
-import { LONG_INTERVAL } from './health.ts';
-import { listApplications } from './list.ts';
+import { restartedHosts } from './additions/at-risk.ts';
+import { listSome } from './additions/describe.ts';
 import { applicationsOn } from './running.ts';
 import { owedUnits, type StoppingChange, typedSystemctl } from './stopped-units.ts';
-import { runningContainers, workloadOn } from './workload.ts';
 
-// What a plan says about the applications, and what it warns of.
+// The warnings of a plan about the applications.
 
 const MAX_NAMED = 12;
 
 /** Returns the hosts on which weave is not to run again after these steps. */
-function leavingHosts(steps: readonly Step[]): readonly HostAddress[] {
+export function leavingHosts(steps: readonly Step[]): readonly HostAddress[] {
   const ending = steps.filter((step) => step.id === DISABLE_STEP_ID || commandOf(step)?.weave === 'resets');
   const started = steps.filter((step) => commandOf(step)?.weave === 'starts').flatMap(stepHosts);
   return [...new Set(ending.flatMap(stepHosts))].filter((id) => !started.includes(id));
 }
 
-const runningDependents = (facts: ApplicationFacts) => findDependents(facts).stopping.filter(isUp);
-
-/** Returns the containers of a host whose health a change would wait for. */
-export function awaitedHealthChecks(context: CheckContext, id: HostAddress) {
-  const workload = workloadOn(context, id);
-  const awaited = listApplications(workload).flatMap((one) =>
-    one.kind === 'container' && one.hasCheck && one.mark === 'expected' && one.role !== 'job' ? one.id : [],
-  );
-  return runningContainers(workload).filter((one) => awaited.includes(one.id));
-}
-
-const MAX_INTERVALS = 3;
-const HOUR = 3_600_000;
-
-/** Names the health checks that make each turn long, the slowest first. */
-export function describeLongIntervals(
-  context: CheckContext,
-  ids: readonly HostAddress[],
-): readonly Message[] {
-  const slow = ids
-    .flatMap((id) =>
-      awaitedHealthChecks(context, id).map(({ name, checkInterval }) => ({ id, name, checkInterval })),
-    )
-    .filter(({ checkInterval }) => checkInterval > LONG_INTERVAL)
-    .sort((a, b) => b.checkInterval - a.checkInterval);
-  if (slow.length === 0) return [];
-  const named = slow.slice(0, MAX_INTERVALS).map(({ id, name, checkInterval }) => {
-    const format = checkInterval % HOUR === 0 ? formatDuration : formatTimeout;
-    return msg`${name} on ${hostRef(id)} (every ${format(checkInterval)})`;
-  });
-  const rest = slow.length > MAX_INTERVALS ? ` and ${slow.length - MAX_INTERVALS} more` : '';
-  return [
-    msg`Each start is followed by a long wait for the next health check of ${joinMessages(named, ', ')}${rest}. While it waits, s leaves an application out.`,
-  ];
-}
-
-/** Returns the lines of a plan about what stops with weave, what the change brings back, and what it waits for. */
-export function describeApplications(
-  steps: readonly Step[],
-  peers: readonly HostAddress[],
-  context: CheckContext,
-): readonly Message[] {
-  const [restarted, leaving] = [restartedHosts(steps), leavingHosts(steps)];
-  const line = (
-    ids: readonly HostAddress[],
-    namesOn: (facts: ApplicationFacts, id: HostAddress) => readonly { readonly name: string }[],
-    say: (hosts: Message) => Message,
-  ): readonly Message[] => {
-    const found = ids.flatMap((id) => {
-      const facts = applicationsOn(context, id);
-      return facts ? namesOn(facts, id).map(({ name }) => ({ id, name })) : [];
-    });
-    if (found.length === 0) return [];
-    const names = listSome(found.map(({ name }) => name).sort(), MAX_NAMED);
-    return [msg`${say(listHosts([...new Set(found.map(({ id }) => id))]))}: ${names}.`];
-  };
-  const watched = restarted.length > 0 ? peers : [];
-  return [
-    ...line(
-      restarted,
-      (facts) => runningDependents(facts).filter((unit) => !isFinishedWork(unit) && !unit.isTransient),
-      (hosts) => msg`These units on ${hosts} stop with weave, and this change starts them again`,
-    ),
-    ...line(
-      restarted,
-      (facts) => runningDependents(facts).filter(isFinishedWork),
-      (hosts) => msg`These finished jobs on ${hosts} stop with weave, and are left to their timers`,
-    ),
-    ...line(
-      leaving,
-      runningDependents,
-      (hosts) => msg`These units on ${hosts} depend on weave, and lose it for good`,
-    ),
-    ...line(
-      [...restarted, ...leaving],
-      (facts) =>
-        (facts.proxyClients.known ? facts.proxyClients.value : [])
-          .filter(({ unit }) => !runningDependents(facts).some(({ name }) => name === unit))
-          .map(({ unit, program, pid }) => ({ name: unit ?? `${program} (pid ${pid})` })),
-      (hosts) =>
-        msg`These clients of weave's proxy on ${hosts} lose their connection, which may end their containers`,
-    ),
-    ...describeAtRisk(findAtRisk(steps, context)),
-    ...line(
-      watched,
-      (_, id) => awaitedHealthChecks(context, id),
-      () => 'After each start, the change waits until these containers are healthy',
-    ),
-    ...describeLongIntervals(context, watched),
-    ...line(
-      watched,
-      (_, id) => listApplications(workloadOn(context, id)).filter(({ mark }) => mark === 'broken'),
-      (hosts) => msg`These applications on ${hosts} fail already, so the change doesn't wait for them`,
-    ),
-  ];
-}
+export const runningDependents = (facts: ApplicationFacts) => findDependents(facts).stopping.filter(isUp);
 
 /** Applications come and go, so no warning of them makes a reviewed plan invalid. */
 function mergeVarying(issues: readonly CheckIssue[]): CheckIssue {

@@ -1,5 +1,7 @@
+import { plannedHosts } from '../hooks/state.ts';
 import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import { isUp } from '../../host/applications/units.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isContainerId } from '../../host/unattached-containers.ts';
 import type { Command } from '../../remote/command.ts';
@@ -13,7 +15,7 @@ import {
   readsOn,
 } from '../checks/check.ts';
 import { checkFactsOfEach, isWeaveStopped } from '../checks/host-lookup.ts';
-import { lockHeldOnAll } from '../checks/service/service.ts';
+import { isRebooted, lockHeldOnAll } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
 import { hostAddresses, requireHost, type Step, step } from '../steps/step.ts';
@@ -40,6 +42,7 @@ import {
   saveAdditions,
   savedAdditions,
 } from './additions/saved-additions.ts';
+import { unitOn } from './running.ts';
 import {
   restoresUnits,
   type StoppingChange,
@@ -107,6 +110,13 @@ const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner ===
 const hasFixedAddress = ({ names, exposed }: Additions): boolean =>
   exposed.length > 0 || !names.every(followsItsContainer);
 
+function wasStartedAtBoot(context: CheckContext, id: HostAddress, name: string): boolean {
+  // That hook waits only for the units which a restore has marked as started.
+  if (plannedHosts(context.saved, 'after-start').includes(id)) return false;
+  const unit = unitOn(context, id, name);
+  return unit !== undefined && (isUp(unit) || unit.isQueued) && isRebooted(context, id);
+}
+
 /** Checks that these hosts have started the units that their stop took down. A later step waits until they run. */
 const unitsWereStarted = (ids: readonly HostAddress[]): Check =>
   checkOn(
@@ -115,7 +125,7 @@ const unitsWereStarted = (ids: readonly HostAddress[]): Check =>
     msg`No unit is left to start on ${listHosts(ids)}`,
     (context) =>
       checkFactsOfEach(context, ids, (_, id) => {
-        const units = unstartedUnits(context, id);
+        const units = unstartedUnits(context, id)?.filter((name) => !wasStartedAtBoot(context, id, name));
         if (units === undefined)
           return inconclusive(msg`Which units ${hostRef(id)} has yet to start is not known.`);
         return units.length === 0 ? null : msg`${hostRef(id)} has yet to start ${listNames(units)}.`;

@@ -7,6 +7,7 @@ import {
   commandOf,
   FINAL_CHECK_ID,
   hostAddresses,
+  maintenanceOf,
   type Step,
   startsWeave,
   stepHosts,
@@ -59,7 +60,9 @@ export const withRestoreSteps = (
     const hasNextTurn = current.on !== null && steps.slice(index + 1).some(stopsWeave);
     return [
       ...followedByRestore(current, restore, peers, withUnits.length > 0),
-      ...(hasNextTurn ? lateRestoreSteps('names-again', withUnits) : []),
+      ...(hasNextTurn
+        ? lateRestoreSteps('names-again', steps.some(maintenanceOf) ? toRestore : withUnits)
+        : []),
     ];
   };
 

@@ -3,6 +3,7 @@ import { isBatchJob } from '../../host/applications/dependents.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
+import { saveAddressChanges } from './addresses.ts';
 import {
   type Application,
   type Baseline,
@@ -103,6 +104,7 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
   const { names = [] } = endedState.read(saved, id);
   return {
     ...saveBaseline({ ...baseline, stop: 'elsewhere', applications: renewList(context, id, baseline) }, id),
+    ...saveAddressChanges(context, id),
     ...(ended.length > 0 && endedState.write({ names: [...new Set([...names, ...ended])] }, id)),
     ...(baseline.isPartial && saveDecision(saved, 'waived', [{ host: id, name: WHOLE_LIST }])),
   };

@@ -1,6 +1,7 @@
 import { endSentence } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
@@ -14,10 +15,11 @@ import { currentOutages } from '../outages/run-outages.ts';
 import type { Step } from '../steps/step.ts';
 import { blockedPanel, type LikelyCause } from './blocked.ts';
 import { checkingPanel } from './checking.ts';
-import { endedPanel } from './ended.ts';
+import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
+import { maintenancePanel } from './maintenance.ts';
 import { noteFacts } from './note.ts';
 import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
-import { planPanel } from './plan.ts';
+import { planPanel } from './plan-panel.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
 import { renderForRun } from './titles.ts';
@@ -85,9 +87,9 @@ const currentStepPanel = (
  * Begins a panel with each weave that may be stopped where the console can't see or start it, and with the hosts that
  * are cut off. A command is given only for those out of reach: for the others, the panel has the next step.
  */
-function withOpenOutages(run: Run, shown: DraftPanel): DraftPanel {
+function withOpenOutages(run: Run, shown: DraftPanel, expectedAway?: HostAddress): DraftPanel {
   const { context, lock } = run;
-  const outages = currentOutages(run);
+  const outages = currentOutages(run).filter(({ host }) => host !== expectedAway);
   const outOfReach = outages.filter(
     ({ host }) => lock.kind !== 'held' || (context !== null && isUnreachable(context, host)),
   );
@@ -108,6 +110,7 @@ type PanelOptions = {
   ticket?: string | null;
   /** What is being done to start a plan, such as taking the lock. */
   starting?: string | null;
+  lockExit?: LockExit;
   log?: readonly JournalEntry[];
   /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
@@ -128,16 +131,20 @@ export const describeChange = (
   const {
     starting = null,
     log = [],
+    lockExit,
     keepsLog = true,
     evidence = () => ({ lock: null, isWatched: true }),
   } = options;
+  if (lockExit === 'releasing') return renderPanel(run, releasingPanel);
   const record = run.ended && buildChangeRecord(log);
   if (record !== null) {
     const current = reconcileRecord(record, evidence());
     const facts = noteFacts(current, log, (text) => renderForRun(run, text));
-    return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run)));
+    return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run), lockExit?.leftOn));
   }
-  const shown = withOpenOutages(run, withWaysOut(run, currentStepPanel(run, steps, now, options)));
+  const work = maintenancePanel(run, now);
+  const ofStep = work?.shown ?? withWaysOut(run, currentStepPanel(run, steps, now, options));
+  const shown = withOpenOutages(run, ofStep, work?.expectedAway);
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
   // confirmed twice.

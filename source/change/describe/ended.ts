@@ -1,5 +1,7 @@
-import { type Message, shellRef } from '../../base/text/message.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, type Message, msg, shellRef } from '../../base/text/message.ts';
 import { appendProse, formatLine, type TextLine } from '../../base/text/render.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { titleWithoutAddresses } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
 import { hasUndoToTell } from './note.ts';
@@ -19,6 +21,23 @@ import { formatLabeledValue, type LabeledValue } from './record.ts';
 
 // Builds the last panel of a change from its record, which is a summary of this console's log. A change can be paused
 // and resumed on another console, so some of its steps may have run "elsewhere", and be missing in that log.
+
+/** The release of a change's lock: still under way, or over, with the peers that should have dropped it and did not. */
+export type LockExit = 'releasing' | { readonly leftOn: readonly HostAddress[] };
+
+/** Stands in for the last panel until the lock is free, since people close the terminal as soon as they read "done". */
+export const releasingPanel = panel(
+  'busy',
+  'releasing the lock',
+  ['Releasing the lock on the peers. Keep this terminal open for a moment.'],
+  [],
+);
+
+const leftLockLine = (hosts: readonly HostAddress[]): DraftLine =>
+  line(
+    msg`The lock could not be removed from ${listHosts(hosts)}. To see whether it is free: ${consoleCommand('lock')}`,
+    { tone: 'warning', label: '▲ ' },
+  );
 
 type Ending = { readonly kind: Panel['kind']; readonly title: string; readonly advice?: string };
 
@@ -102,6 +121,7 @@ export const endedPanel = (
   facts: readonly LabeledValue[],
   keepsLog: boolean,
   next: readonly PanelAction[] = [],
+  lockLeftOn: readonly HostAddress[] = [],
 ): DraftPanel => {
   const { problems, resume, managed } = record;
   const { kind, title, advice } = problems ? finishedWithProblems : endings[record.end];
@@ -114,6 +134,7 @@ export const endedPanel = (
     : 'not kept after the rehearsal';
 
   const lines = [...resultLines(record), ...record.notChecked.map((text) => line(text, { label: '· ' }))];
+  if (lockLeftOn.length > 0) lines.push(leftLockLine(lockLeftOn));
   if (wasEndedHere && record.end !== 'moved-on' && record.stillStopped.length > 0)
     lines.push('', ...textLines(record.stillStopped));
   if (record.next.length > 0) lines.push('', ...textLines(record.next));

@@ -2,43 +2,36 @@ import { groupsBy } from '../../base/majority.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { affectedBy } from '../affected/affected.ts';
 import { summarizeAffected } from '../affected/describe.ts';
-import { describeApplications } from '../applications/plan.ts';
+import { describeApplications, forecastApplications } from '../applications/forecast.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { isWeaveStopped } from '../checks/host-lookup.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks } from '../engine/tasks.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses } from '../steps/step.ts';
-import { describeDuration, describeLoss, outagesOf } from './risks.ts';
+import { describeDuration, describeLoss, plannedOutages } from './risks.ts';
 
-// What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.
-// These lines are never compared with a saved plan, and never repeat a question. A risk is the warning of a check instead.
+// The sentences in `about` of a plan's JSON, which scripts may read. People get the same facts from `plan-rows.ts`.
 
 /** Returns the lines of a plan about one subject; none if there is nothing to say. */
-type Expectation = (run: Run, context: CheckContext, whereAll: string) => readonly Message[];
+type Expectation = (run: Run, context: CheckContext) => readonly Message[];
 
 /** Sums up the outages that end with a start of weave. The loss by a reset is a risk. */
-const passingOutages: Expectation = (run, context) => {
-  const outages = buildTasks(run)
-    .flatMap(({ steps }) => outagesOf(run, steps))
-    .map(({ hosts, lasts }) => ({ lasts, hosts: hosts.filter((id) => !isWeaveStopped(context, id)) }))
-    .filter(({ hosts, lasts }) => lasts !== 'for-good' && hosts.length > 0);
-  return groupsBy(outages, ({ lasts }) => `${lasts}`).map((alike) => {
-    const hosts = [...new Set(alike.flatMap((outage) => outage.hosts))];
-    const several = alike.length > 1 ? ', one host at a time' : ', all at the same time';
-    const time = `${describeDuration(alike[0].lasts)}${hosts.length > 1 ? several : ''}`;
-    return describeLoss(context, hosts, time) ?? `Weave is down ${time}. No container uses it.`;
-  });
-};
+const passingOutages: Expectation = (run, context) =>
+  plannedOutages(run, context)
+    .filter(({ lasts }) => lasts !== 'for-good')
+    .map(({ hosts, lasts, order }) => {
+      const time = `${describeDuration(lasts)}${order}`;
+      return describeLoss(context, hosts, time) ?? `Weave is down ${time}. No container uses it.`;
+    });
 
-const whoIsAffected: Expectation = (run, _, whereAll) => {
+const whoIsAffected: Expectation = (run) => {
   const affected = affectedBy(run);
-  return affected ? summarizeAffected(affected, whereAll) : [];
+  return affected ? summarizeAffected(affected, 'The JSON of the plan') : [];
 };
 
 const applications: Expectation = ({ procedure: { steps, initialState, hosts } }, context) =>
-  describeApplications(steps(initialState), hostAddresses(hosts), context);
+  describeApplications(forecastApplications(steps(initialState), hostAddresses(hosts), context));
 
 const hooks: Expectation = ({ procedure: { steps, initialState } }, context) => {
   const list = listPlannedHooks(steps(initialState), context);
@@ -51,8 +44,8 @@ const observers: Expectation = ({ procedure: { steps, initialState, leftOutObser
 /** The subjects, in the order of their lines. */
 const EXPECTATIONS: readonly Expectation[] = [passingOutages, whoIsAffected, applications, hooks, observers];
 
-/** Returns the lines of a plan that say what to expect. `whereAll` names the place of the lists that they cut short. */
-export function expectedLines(run: Run, whereAll = 'The JSON of the plan'): readonly Message[] {
+/** Returns the lines of a plan that say what to expect. */
+export function expectedLines(run: Run): readonly Message[] {
   const { context } = run;
-  return context === null ? [] : EXPECTATIONS.flatMap((describe) => describe(run, context, whereAll));
+  return context === null ? [] : EXPECTATIONS.flatMap((describe) => describe(run, context));
 }

@@ -1,14 +1,18 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listHosts } from '../../base/text/formatting.ts';
+import { listHosts, plural } from '../../base/text/formatting.ts';
 import { hostsIn, type Message, messageKey, msg, replaceHost } from '../../base/text/message.ts';
+import { width } from '../../base/text/width.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { describeDowntimes } from '../applications/downtimes.ts';
-import { loggedAcceptances } from '../history/acceptances.ts';
+import { summarizeAddressChanges } from '../affected/address-changes.ts';
+import { summarizeDowntimes } from '../applications/downtimes.ts';
+import { loggedAcceptances, planWarnings } from '../history/acceptances.ts';
 import { loggedDowntimes, loggedOutages } from '../history/log-reader.ts';
 import { readLoggedUndo } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
-import { describeOutages } from '../outages/describe.ts';
+import { finalClosedEntry } from '../history/sessions.ts';
+import { summarizeOutages } from '../outages/describe.ts';
 import { type LabeledValue, recordFacts, warningFacts, withoutEmptyValues } from './record.ts';
+import { fitRow, type Summary } from './row.ts';
 
 // The rows of a change's last screen, which people copy into a ticket. Unlike the full record, they say each thing
 // once, and leave out what did not happen.
@@ -16,13 +20,18 @@ import { type LabeledValue, recordFacts, warningFacts, withoutEmptyValues } from
 /** Writes a message with the short names that hosts have on the screen. */
 type Say = (text: Message) => string;
 
+/** The room beside a label in a terminal of 80 columns. */
+const VALUE_COLUMNS = 58;
+
 /** Lists the titles of steps. Those that differ only in their host are one: "Restart weave on h1 h2 h3". */
 function listSteps(say: Say, titles: readonly Message[]): string {
   const withHost = titles.map((title) => ({ title, host: hostsIn(title)[0] }));
   return groupsBy(withHost, ({ title, host }) => messageKey(title, host))
     .map((alike) => {
       const [{ title, host }] = alike;
-      const hosts = listHosts([...new Set(alike.flatMap((step) => step.host ?? []))]);
+      const ids = [...new Set(alike.flatMap((step) => step.host ?? []))];
+      const isTooLong = ids.length > 1 && width(say(listHosts(ids))) > VALUE_COLUMNS;
+      const hosts = isTooLong ? plural(ids.length, 'host') : listHosts(ids);
       return say(host ? replaceHost(title, host, hosts) : title);
     })
     .join(', ');
@@ -30,10 +39,10 @@ function listSteps(say: Say, titles: readonly Message[]): string {
 
 /** Returns the rows of a finished change that say which steps ran, and which a person skipped. */
 function stepFacts(record: ChangeRecord, say: Say): readonly LabeledValue[] {
-  const ran = record.steps.filter(({ hosts, confirmed, wasDone, wasSkipped, wasUncertain }) => {
+  const ran = record.steps.filter(({ hosts, confirmed, wasDone, wasSkipped, wasUncertain, isHostWork }) => {
     const wasSent = hosts.length > 0;
     // A step that only checks is done, too, but has changed nothing.
-    if (wasDone) return wasSent || confirmed.length > 0 || wasUncertain;
+    if (wasDone) return wasSent || confirmed.length > 0 || wasUncertain || isHostWork;
     return wasSent && !wasSkipped;
   });
   const skipped = record.steps
@@ -52,6 +61,17 @@ function stepFacts(record: ChangeRecord, say: Say): readonly LabeledValue[] {
   ]);
 }
 
+/** Returns the rows about warnings. A finished change only counts those of its plan, and says what came of it instead. */
+function acceptanceFacts(
+  { end, problems }: ChangeRecord,
+  log: readonly JournalEntry[],
+): readonly LabeledValue[] {
+  const past = end === 'finished' ? planWarnings(log) : [];
+  const others = loggedAcceptances(log, problems?.kind).filter((text) => !past.includes(text));
+  const count = past.length > 0 ? `${plural(past.length, 'warning')} of the plan; see the log` : '';
+  return withoutEmptyValues([...warningFacts(others), ['Accepted', count]]);
+}
+
 /** Returns the rows of the last screen, without the log and the undo. */
 export function noteFacts(
   record: ChangeRecord,
@@ -61,16 +81,20 @@ export function noteFacts(
   const { problems, end, endedBy } = record;
   // The problems name what was not seen back.
   const downtimes = loggedDowntimes(log).filter(({ seconds }) => seconds !== null || !problems);
+  const fitted = (summary: Summary, lines = 2) => say(fitRow(summary, say, VALUE_COLUMNS, lines));
   const brief = {
     ...record,
-    outages: describeOutages(loggedOutages(log)).map(say),
-    downtimes: describeDowntimes(downtimes).map(say),
+    outages: summarizeOutages(loggedOutages(log)).map((summary) => fitted(summary, 1)),
+    downtimes: summarizeDowntimes(downtimes).map((summary) => fitted(summary)),
+    addressChanges: summarizeAddressChanges(finalClosedEntry(log)?.addressChanges ?? []).map((summary) =>
+      fitted(summary, 3),
+    ),
   };
   const isFinishedHere = end === 'finished' && endedBy === undefined;
   return [
     ...recordFacts(brief, { isBrief: true }),
     ...(isFinishedHere ? stepFacts(record, say) : []),
-    ...warningFacts(loggedAcceptances(log, problems?.kind)),
+    ...acceptanceFacts(record, log),
   ];
 }
 

@@ -81,6 +81,7 @@ export type ChangeAction =
   | 'start'
   | 'back'
   | 'skip'
+  | 'work-done'
   | 'without'
   | 'waive'
   | 'give-up'

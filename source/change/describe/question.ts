@@ -8,7 +8,7 @@ import { allSteps } from '../engine/run-update.ts';
 import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';
-import { effectLines, effectsForLog, formatStepHosts } from './effects.ts';
+import { detailLines, effectLines, effectsForLog, formatStepHosts } from './effects.ts';
 import {
   type DraftPanel,
   indentedLine,
@@ -176,6 +176,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
         describeUnfinishedStop(asked),
         describeLostNewHosts(run),
       ].flatMap((risk) => (risk ? indentedLine(risk, 'warning', '▲ ') : [])),
+      ...detailLines(run.context ? step.advice?.(run.context) : []),
     ],
     answerActions(run, step, phase, outage),
     needsTypedWord ? [] : undoLines(run, asked),

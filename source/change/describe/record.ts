@@ -65,6 +65,7 @@ export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): rea
     ['No majority', missingHostsNote],
     ...record.outages.map((text): LabeledValue => ['Outage', text]),
     ...record.downtimes.map((text): LabeledValue => ['Downtime', text]),
+    ...record.addressChanges.map((text): LabeledValue => ['New address', text]),
     ['Ended', record.endedApplications],
     ...progress,
     ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
@@ -111,7 +112,7 @@ const verificationLines = (step: RecordedStep): readonly string[] => {
   const { hosts, confirmed, verified, verifiedOnEach } = step;
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
-  const onlyChecks = hosts.length === 0 && confirmed.length === 0;
+  const onlyChecks = hosts.length === 0 && confirmed.length === 0 && !step.isHostWork;
   // For such a step, `verified` includes accepted and overridden checks, so they are only counted.
   if (onlyChecks) return [`Checks run: ${verified.length}`];
   return [

@@ -1,4 +1,5 @@
-import { hostsWithVerb, listHosts, listNames, plural } from '../../base/text/formatting.ts';
+import { groupsBy } from '../../base/majority.ts';
+import { hostsWithVerb, listHosts, listUpTo, plural } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -6,11 +7,18 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { containersStoppingWithWeave } from '../applications/running.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
-import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
+import {
+  attachedContainers,
+  describeContainers,
+  RESTART_SECONDS,
+  unitResetsWeave,
+} from '../checks/network/containers.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
+import { buildTasks } from '../engine/tasks.ts';
 import { commandOf, receivingHosts, type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
+import { distinctNames } from './row.ts';
 
 // Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
 // the weave network for how long. A step's action declares what it does to weave: `stops`, `starts`, `restarts` or
@@ -54,7 +62,27 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
   return outages.filter((outage) => outage.hosts.length > 0);
 };
 
-const areContainersKnown = (context: CheckContext, hosts: readonly HostAddress[]): boolean =>
+/** Returns the outages of a whole change, with those of the same length as one. `order` is a clause about their hosts. */
+export function plannedOutages(
+  run: Run,
+  context: CheckContext,
+): readonly (Outage & { readonly order: string })[] {
+  const outages = buildTasks(run)
+    .flatMap(({ steps }) => outagesOf(run, steps))
+    .map(({ hosts, lasts }) => ({
+      lasts,
+      hosts: hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id)),
+    }))
+    .filter(({ hosts }) => hosts.length > 0);
+  return groupsBy(outages, ({ lasts }) => `${lasts}`).map((alike) => {
+    const [{ lasts }] = alike;
+    const hosts = [...new Set(alike.flatMap((outage) => outage.hosts))];
+    const order = alike.length > 1 ? ', one host at a time' : ', all at the same time';
+    return { hosts, lasts, order: hosts.length > 1 && lasts !== 'for-good' ? order : '' };
+  });
+}
+
+export const areContainersKnown = (context: CheckContext, hosts: readonly HostAddress[]): boolean =>
   hosts.every((id) => lookUpHost(context, id).facts?.containers.known);
 
 /** Says how long an outage lasts. `slowness` is above 1 if a host is slow now. */
@@ -76,21 +104,30 @@ function describeReturn(context: CheckContext, hosts: readonly HostAddress[]): s
 }
 
 /** Says how long the containers of an outage are without the weave network. */
-function describeTimeWithout(run: Run, context: CheckContext, { hosts, lasts }: Outage): string {
+export function describeTimeWithout(run: Run, context: CheckContext, { hosts, lasts }: Outage): string {
   const started = allSteps(run).filter(startsWeave).flatMap(stepHosts);
   const rejoins = lasts === 'for-good' && hosts.every((id) => started.includes(id));
   return rejoins ? describeReturn(context, hosts) : describeDuration(lasts, waitFactor(context.view));
 }
+
+/** Returns the names of the containers on these hosts, with their hosts where two have the same. */
+export const containerNames = (context: CheckContext, hosts: readonly HostAddress[]): readonly Message[] =>
+  distinctNames(
+    hosts.flatMap((host) => attachedContainers(context, host).map(({ name }) => ({ name, host }))),
+  );
+
+const MAX_NAMED = 5;
 
 /** Says that the containers on these hosts lose the weave network for that `time`. Null if they have none. */
 export function describeLoss(
   context: CheckContext,
   hosts: readonly HostAddress[],
   time: string,
+  names: Message = describeContainers(context, hosts).names,
 ): Message | null {
   if (!areContainersKnown(context, hosts))
     return msg`The containers on ${listHosts(hosts)} lose the weave network ${time}.`;
-  const { total, occupied, names } = describeContainers(context, hosts);
+  const { total, occupied } = describeContainers(context, hosts);
   if (total === 0) return null;
   const verb = total === 1 ? 'loses' : 'lose';
   return msg`${plural(total, 'container')} on ${listHosts(occupied)} ${verb} the weave network ${time}: ${names}.`;
@@ -98,18 +135,19 @@ export function describeLoss(
 
 /**
  * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
- * down already. With `isOnlyLasting`, it leaves out what ends with the start of weave.
+ * down already.
  */
-export const describeOutage = (
-  run: Run,
-  steps: readonly Step[],
-  { isOnlyLasting = false } = {},
-): Message | null => {
+export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
   const { context } = run;
   if (context === null) return null;
   const losses = outagesOf(run, steps).flatMap(({ lasts, hosts: all }) => {
-    const hosts = all.filter((id) => lasts === 'for-good' || !(isOnlyLasting || isWeaveStopped(context, id)));
-    return describeLoss(context, hosts, describeTimeWithout(run, context, { hosts, lasts })) ?? [];
+    const hosts = all.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id));
+    const names = listUpTo(
+      containerNames(context, hosts),
+      MAX_NAMED,
+      describeContainers(context, hosts).total,
+    );
+    return describeLoss(context, hosts, describeTimeWithout(run, context, { hosts, lasts }), names) ?? [];
   });
   return losses.length === 0 ? null : joinMessages(losses);
 };
@@ -120,11 +158,15 @@ export function describeStoppedContainers(context: Run['context'], steps: readon
   const hosts = withEffect(steps, 'stops', 'restarts')
     .filter(({ staysStopped }) => !staysStopped)
     .flatMap((step) => receivingHosts(step, context));
-  const names = [...new Set(hosts)].flatMap((id) => containersStoppingWithWeave(context, id));
+  const names = distinctNames(
+    [...new Set(hosts)].flatMap((host) =>
+      containersStoppingWithWeave(context, host).map((name) => ({ name, host })),
+    ),
+  );
   if (names.length === 0) return null;
   return names.length === 1
-    ? `${names[0]} also stops with its unit, and stays down until the unit is started again.`
-    : msg`${listNames(names)} also stop with their units, and stay down until the units are started again.`;
+    ? msg`${names[0]} also stops with its unit, and stays down until the unit is started again.`
+    : msg`${listUpTo(names, 3)} also stop with their units, and stay down until the units are started again.`;
 }
 
 /** Says where these steps leave weave stopped, so that its return depends on a console. Null if they do so nowhere. */

@@ -1,4 +1,4 @@
-import { formatDuration, plural } from '../../base/text/formatting.ts';
+import { formatClock, formatDuration, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { AwaitedApplication } from '../checks/check.ts';
@@ -74,12 +74,6 @@ const failureTitle = ({ isHook }: AwaitedApplication): string =>
   isHook ? "a hook can't run" : 'an application has failed';
 
 const hasStopsLeft = (run: Run): boolean => allSteps(run).slice(run.at).some(stopsWeave);
-
-/** Unlike `formatDuration`, it keeps moving after the first minute. */
-const formatClock = (waited: Millis): string =>
-  waited < 60_000
-    ? formatDuration(waited)
-    : `${Math.floor(waited / 60_000)} min ${formatDuration(waited % 60_000)}`;
 
 /** Builds the panel of a step that waits for applications; null if it doesn't. */
 export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel | null {

@@ -31,6 +31,7 @@ import { isLeftOut, remainingWork } from './absence.ts';
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
 import { outcomeFromJob, withRestOfJob } from './job.ts';
+import { followReboot } from './maintenance.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
 import { completeStep, markStepVerified } from './run-steps.ts';
 import {
@@ -432,6 +433,8 @@ export const evaluateStep = (
   const operatorSkipReason = run.skipping.get(step.id);
   if (operatorSkipReason !== undefined) return skipStep(run, step, context, operatorSkipReason);
 
+  const followed = followReboot(run, step, context);
+  if (followed !== null) return followed;
   if (unresolved.length > 0) return blocked;
   // A step that only runs checks needs no confirmation. A plan holds no lock, and so stays at its pre-check.
   if (step.action.kind === 'check-only' && run.lock.kind === 'held') {

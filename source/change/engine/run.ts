@@ -178,6 +178,8 @@ export type RunEvent =
   /** Check again. After a failure the step starts anew, and is confirmed again. */
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
+  /** The work on a host is done, and needs no reboot. */
+  | { readonly kind: 'work-done' }
   | { readonly kind: 'pause' }
   /** Go on without these hosts, which must all be in the way of the current step. */
   | { readonly kind: 'go-on-without'; readonly hosts: readonly HostAddress[] }

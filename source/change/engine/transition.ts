@@ -23,6 +23,7 @@ import {
   stepCheckKey,
   waivableResults,
 } from './evaluate-step.ts';
+import { onWorkDone } from './maintenance.ts';
 import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
@@ -277,6 +278,8 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
       return onOverridden(run, step, event, now);
     case 'skip':
       return onSkip(run, step, event.reason, now);
+    case 'work-done':
+      return onWorkDone(run, step, now);
     case 'retry':
       return onRetry(run, step, now);
     case 'pause':

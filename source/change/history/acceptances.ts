@@ -1,3 +1,4 @@
+import { PRE_CHECK_ID } from '../steps/step.ts';
 import type { ProblemKind } from './endings.ts';
 import { createLogReader } from './log-reader.ts';
 import { foreignHandovers, type Log } from './sessions.ts';
@@ -33,3 +34,12 @@ export const loggedAcceptances = (log: Log, problem?: ProblemKind): readonly str
   }
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...inThisLog])];
 };
+
+/** Returns the warnings that were accepted before the change began. They foretell what is past by its end. */
+export function planWarnings(log: Log): readonly string[] {
+  const { text } = createLogReader(log);
+  const texts = log.flatMap((entry) =>
+    entry.kind === 'acknowledged' && entry.step === PRE_CHECK_ID ? text(entry, 'reason') : [],
+  );
+  return [...new Set(texts)];
+}

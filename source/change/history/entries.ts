@@ -8,6 +8,7 @@ import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
+import { addressChangesOf } from '../affected/address-changes.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeEnded } from '../applications/ended.ts';
 import { describeMissingApplications } from '../applications/problems.ts';
@@ -113,6 +114,7 @@ const finishedDetails = (run: Run, { log }: EntryContext) => {
     parts: entryParts({ remember, undo, ended }),
     ended: loggedText(run, ended),
     remember: loggedText(run, remember),
+    addressChanges: addressChangesOf(run),
     problems,
     proved: unproved?.length === 0 && !problems ? true : undefined,
     notChecked: notChecked.length > 0 ? notChecked : undefined,

@@ -4,6 +4,7 @@ import type { TextLine } from '../../base/text/render.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
+import { describeAddressChange } from '../affected/address-changes.ts';
 import { describeDowntimes } from '../applications/downtimes.ts';
 import { describeOpenOutages, describeOutages } from '../outages/describe.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
@@ -75,6 +76,8 @@ export type ChangeRecord = {
   readonly outages: readonly string[];
   /** How long the applications of each host were away. */
   readonly downtimes: readonly string[];
+  /** The containers that have come back with another address. */
+  readonly addressChanges: readonly string[];
   /** The applications that have ended during the change, and held nothing up. Empty if there are none. */
   readonly endedApplications: string;
   /** Which weave was not seen back when this log ended, and how to start it. */
@@ -148,6 +151,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     outages: describeOutages(loggedOutages(log)).map(reader.say),
     endedApplications: closed ? reader.text(closed, 'ended') : '',
     downtimes: describeDowntimes(loggedDowntimes(log)).map(reader.say),
+    addressChanges: (closed?.addressChanges ?? []).map(describeAddressChange).map(reader.say),
     stillStopped: reader.lines(describeOpenOutages(loggedOutages(log))),
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],
     next: closed ? reader.lines(reader.messages(closed, 'next')) : [],

@@ -7,7 +7,7 @@ import {
   uniqueMessages,
 } from '../../base/text/message.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
-import { FINAL_CHECK_ID } from '../steps/step.ts';
+import { FINAL_CHECK_ID, WORK_STEP_ID } from '../steps/step.ts';
 import type { LogReader } from './log-reader.ts';
 
 // Turns the log of a change into the list of steps in its record; `loggedSteps`, at the end, is the entry point. A step
@@ -31,6 +31,8 @@ export type RecordedStep = {
   readonly wasSkipped: boolean;
   /** Whether its result was once unknown, as after a command that another console has sent. */
   readonly wasUncertain: boolean;
+  /** Whether it was work on a host, which may end without a confirmation. */
+  readonly isHostWork: boolean;
   /** When the step got this result, as ISO. */
   readonly at: string;
   /** The hosts that its commands were sent to. */
@@ -186,6 +188,7 @@ const buildRecordedStep = (
     fine,
     wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
+    isHostWork: latest.some(({ step }) => step.split(':')[0] === WORK_STEP_ID),
     wasUncertain: entries.some(({ kind }) => kind === 'uncertain'),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: hosts.map(host),

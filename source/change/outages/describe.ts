@@ -2,6 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { formatCount, listHosts } from '../../base/text/formatting.ts';
 import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
+import type { Summary } from '../describe/row.ts';
 
 const timeOfDay = (isoTime: string): string => `${isoTime.slice(11, 19)} UTC`;
 
@@ -25,6 +26,17 @@ export const describeOutages = (outages: readonly LoggedOutage[]): readonly Mess
   groupsBy(outages, describeAnnounced).map((same) => {
     const lengths = same.map((outage) => msg`${hostRef(outage.host)} ${describeLength(outage)}`);
     return msg`${joinMessages(lengths, ', ')} (announced: ${describeAnnounced(same[0])})`;
+  });
+
+const ALWAYS_NAMED = 3;
+
+/** Says the same for the last screen. Of many hosts it names those that took longest. */
+export const summarizeOutages = (outages: readonly LoggedOutage[]): readonly Summary[] =>
+  groupsBy(outages, describeAnnounced).map((same) => (most) => {
+    const lengthOf = ({ seconds }: LoggedOutage) => seconds ?? Number.MAX_SAFE_INTEGER;
+    const longest = same.toSorted((a, b) => lengthOf(b) - lengthOf(a)).slice(0, Math.max(1, most));
+    if (same.length <= Math.max(most, ALWAYS_NAMED)) return joinMessages(describeOutages(same));
+    return msg`${same.length} stops; longest: ${joinMessages(describeOutages(longest))}`;
   });
 
 function startAdvice({ announced, isJob, isTogether, isCutOff }: LoggedOutage): string {

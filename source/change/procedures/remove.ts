@@ -1,4 +1,5 @@
 import { hostRef, msg } from '../../base/text/message.ts';
+import { describeAftermath } from '../affected/aftermath.ts';
 import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import {
@@ -13,7 +14,7 @@ import { changeState } from '../saved-state.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 
 /**
@@ -26,6 +27,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const leave = leaveCluster(plan.target, others);
   return {
     title: msg`Remove ${hostRef(id)}`,
+    afterwards: describeAftermath,
     steps: (saved) => [
       preCheck({
         why: msg`The other peers must be able to take over the addresses of ${hostRef(id)}.`,
@@ -47,9 +49,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ...leave.steps(saved),
       ...unlistSteps(plan, saved),
       ...tidyUp(forgetSteps(plan, saved), [retireEnvironmentFileStep(plan)]),
-      finalCheck({
-        preconditions: [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()],
-      }),
+      leave.finalStep(saved, [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()]),
     ],
   };
 };

@@ -1,4 +1,5 @@
 import { hostRef, msg } from '../../base/text/message.ts';
+import { describeAftermath } from '../affected/aftermath.ts';
 import { checkOfHost } from '../checks/check.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
@@ -7,7 +8,7 @@ import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { finalCheck, hostAddresses, preCheck, relyingOn } from '../steps/step.ts';
+import { hostAddresses, preCheck, relyingOn } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import type { AddressChoice } from './params/cluster-address.ts';
 import { replaceParams } from './params/peer-name.ts';
@@ -38,6 +39,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     aboutHosts: join.describe,
     hosts: [...others, target, ...join.hosts],
     wayBack: newHost ? { kind: 'remove-peer', target: newHost, before: 'disable' } : undefined,
+    afterwards: describeAftermath,
     steps: (saved) => [
       preCheck({
         why: msg`The cluster must be healthy, ${hostRef(newHost)} clean and reachable, and ${hostRef(oldHost)} able to leave.`,
@@ -60,7 +62,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       ...relyingOn([oldHost, ...hostAddresses(newHosts)], leave.steps(saved)),
       ...unlistSteps(afterJoin, saved),
       ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), [retireEnvironmentFileStep(plan)]),
-      finalCheck({ preconditions: [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()] }),
+      leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),
     ],
   };
 };

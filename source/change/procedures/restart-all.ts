@@ -17,7 +17,8 @@ export const restartAllPeers = defineProcedure({
   build: ({ members, params }) => {
     const { preconditions, saveState, steps, finalChecks } = rollingRestart(members, params);
     return {
-      title: 'Restart all peers',
+      title: params.pauseForReboot ? 'Patch all hosts' : 'Restart all peers',
+      isPatchDay: params.pauseForReboot,
       choice: maintenanceChoice(params.pauseForReboot),
       undo: nothingToUndo().text,
       steps: (saved) => [

@@ -127,8 +127,8 @@ export const checkText = ({ text, parts }: Check, clusterOptions: string | undef
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
-/** The checks that warned in plans up to 0.6.0 of what may be an expected line now. */
-const NOW_EXPECTED = ['observers'];
+/** The checks that warned in earlier releases of what may need no warning now: observers, and the shared password. */
+const NOW_EXPECTED = /^observers$|\/hidden$/;
 
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (
@@ -137,7 +137,7 @@ const checkDifferences = (
   clusterOptions?: string,
 ): readonly Difference[] => {
   const before = reviewed.checks.filter(
-    ({ id }) => !NOW_EXPECTED.includes(id) || now.some((check) => check.id === id),
+    ({ id }) => !NOW_EXPECTED.test(id) || now.some((check) => check.id === id),
   );
   const warningKey = createWarningKey(reviewed, isOfThisRelease(reviewed));
   const keyOf = (check: Check) =>

@@ -131,7 +131,13 @@ type CheckAction = {
 };
 
 /** Manual work. `when` is the statement that the operator confirms, such as `the reboot has begun`. */
-type ManualAction = { readonly kind: 'human'; readonly instruction: Message; readonly when: Message };
+type ManualAction = {
+  readonly kind: 'human';
+  readonly instruction: Message;
+  readonly when: Message;
+  /** Set for work on a host whose weave is stopped. A reboot of that host is then expected, and ends the step. */
+  readonly maintenance?: { readonly mustReboot: boolean; readonly caution: Message | null };
+};
 
 /** What a step does once it is confirmed. */
 export type Action = CommandAction | CheckAction | ManualAction;

@@ -4,10 +4,12 @@ import { findStarters } from '../../host/applications/starters.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
+import { captureDependence, lookingForNames } from '../affected/aftermath.ts';
+import { describeMove } from '../affected/relocation.ts';
 import { applicationsOn } from '../applications/running.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
 import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
-import { type Check, type CheckContext, passesIf } from '../checks/check.ts';
+import { type Check, type CheckContext, passesIf, readsOn } from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
@@ -20,7 +22,7 @@ import { willReset } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import { type Step, step, waitUpTo } from './step.ts';
+import { finalCheck, type Step, step, waitUpTo } from './step.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
 
@@ -73,6 +75,8 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
   // Steps with the same group and the same word to type are confirmed together.
   const asOneQuestion = (saved: SavedState) => ({
     group,
+    reads: readsOn([id], 'placement'),
+    advice: (context: CheckContext) => describeMove(context, id),
     confirmWord: changeState.read(saved).confirmWord ?? id,
   });
   return {
@@ -97,6 +101,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
             .slice(0, MAX_SAVED_NAMES)
             .map(({ name }) => name),
         }),
+        ...captureDependence(context, id),
         ...captureConnectTargets(context, id, others),
       };
     },
@@ -136,6 +141,9 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         undo: cannotUndo('To have the peer back, add it again.'),
       }),
     ],
+    /** Returns the final check, with these conditions. */
+    finalStep: (saved: SavedState, preconditions: readonly Check[]) =>
+      lookingForNames(finalCheck({ preconditions }), saved, id, others),
     /** The checks that it is gone, and that the others own its addresses. */
     finalChecks,
   };

@@ -1,7 +1,6 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isHalfStarted } from '../../host/peer-state.ts';
-import { dockerUpgradeWarning } from '../../host/startup/docker-update.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
 import { unitAndWeaveRestart, unitAndWeaveStop } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
@@ -34,25 +33,19 @@ import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/network/l
 import { rejoinsPartialMesh } from '../checks/network/partial-mesh.ts';
 import {
   captureBootId,
-  hasRebooted,
   lockHeldOn,
   managedBySystemd,
   outlivesUnit,
-  stoppedBeforeReboot,
   unitLoaded,
   unitRuns,
   weaveStopped,
 } from '../checks/service/service.ts';
-import {
-  savedDockerUpdateNotice,
-  scriptWorks,
-  startFailureReason,
-  willStillStart,
-} from '../checks/service/start.ts';
+import { scriptWorks, startFailureReason, willStillStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
-import { changeState, hostState } from '../saved-state.ts';
+import { hostState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { type Step, type StepFields, step, waitUpTo } from './step.ts';
+import { maintenanceSteps } from './maintenance.ts';
+import { type Step, type StepFields, step, WORK_STEP_ID, waitUpTo } from './step.ts';
 import { nothingToUndo, undoByHand } from './undo.ts';
 
 // The steps that restart weave on one peer: stop it, optionally wait for a reboot, and start it again. `restartSteps`
@@ -187,7 +180,10 @@ export const restartSteps = (
     ],
   });
   const start = startAsSamePeerStep(restart);
-  if (pauseForReboot) return [stop, manualWorkStep(restart, saved), start];
+  if (pauseForReboot) {
+    const work = { stepId: stepId(WORK_STEP_ID, restart), id, mustReboot: restart.mustReboot === true };
+    return maintenanceSteps(stop, work, start, saved);
+  }
   // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
   if (hostState.read(saved, id).wasStopped) return [stop, start];
   const shared = {
@@ -236,38 +232,6 @@ export const stopStep = (
     wait: waitUpTo(90_000),
     undo: undoByHand(msg`systemctl start ${unitName(peer.unit)} on ${hostRef(id)}.`),
     ...overrides,
-  });
-};
-
-/** Returns the optional manual step in which the operator patches or reboots the host while weave is stopped. */
-const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
-  const id = restart.peer.address;
-  const alternatives = restart.mustReboot
-    ? ''
-    : ', or do other work there. To restart only weave, skip this step';
-  const dockerWarning =
-    savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
-  const instruction = msg`Reboot ${hostRef(id)} now${alternatives}.`;
-  return step({
-    id: stepId('work', restart),
-    title: msg`${restart.mustReboot ? 'Reboot' : 'Patch or reboot'} ${hostRef(id)}`,
-    label: 'the reboot has begun',
-    why: 'Weave is stopped there. The other peers keep running.',
-    on: id,
-    optional: 'no reboot is needed',
-    autoSkipReason: (saved) => {
-      if (!hostState.read(saved, id).wasStopped) return null;
-      return msg`weave was stopped on ${hostRef(id)}: it is only started`;
-    },
-    preconditions: [stoppedBeforeReboot(id)],
-    action: {
-      kind: 'human',
-      instruction: dockerWarning === null ? instruction : msg`${instruction} ${dockerWarning}`,
-      when: 'the reboot has begun: wait for it',
-    },
-    postconditions: [hasRebooted(id)],
-    wait: waitUpTo(3_600_000),
-    undo: nothingToUndo(),
   });
 };
 

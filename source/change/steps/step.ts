@@ -58,6 +58,8 @@ export type Step = {
   readonly label?: Message;
   /** One or two sentences for the operator: what the step does, and why. */
   readonly why: Message;
+  /** Returns what a person should do before confirming the step. */
+  readonly advice?: (context: CheckContext) => readonly Message[];
   /** The host that the step changes, or null if there is none, or if its action has several. */
   readonly on: HostAddress | null;
   /** Returns the title of a step for several hosts at once, if the change goes on with only these. */
@@ -152,6 +154,12 @@ export const stableTime = ({ wait }: Step, context: CheckContext | null): Millis
 
 /** Returns the action of a step if it runs a command. */
 export const commandOf = (step?: Step) => (step?.action.kind === 'command' ? step.action : undefined);
+
+/** Returns the host that a person patches or reboots in this step, with the terms of that work. */
+export const maintenanceOf = (step?: Step) =>
+  step?.action.kind === 'human' && step.action.maintenance && step.on !== null
+    ? { ...step.action.maintenance, host: step.on }
+    : undefined;
 
 /** Whether the step stops or restarts weave. */
 export function stopsWeave(step: Step): boolean {
@@ -294,9 +302,14 @@ export const perPeerFields = (
   return { id: `${name}:${on}`, title: title(hostRef(on)), label: labelFor(hostRef(on)), group, on };
 };
 
+/** The id of the step in which a person works on a host. In a rolling change, `:ADDRESS` follows. */
+export const WORK_STEP_ID = 'work';
+
+export const PRE_CHECK_ID = 'preflight';
+
 /** Builds the first step of a change, which checks that the change is safe before anything is changed. */
 export const preCheck = (given: StepFields<'why' | 'preconditions'>): Step =>
-  checkStep({ id: 'preflight', title: 'Pre-check', ...given });
+  checkStep({ id: PRE_CHECK_ID, title: 'Pre-check', ...given });
 
 /** The id of a change's last step. A log names its steps only by their ids. */
 export const FINAL_CHECK_ID = 'summary';

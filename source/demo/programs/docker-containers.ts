@@ -1,5 +1,6 @@
 import { APPLICATION_QUERIES } from '../../remote/applications.ts';
 import { CONTAINER_QUERIES } from '../../remote/containers.ts';
+import { PLACEMENT_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { openTestScript, type TestScript } from '../machine/test-endpoint.ts';
 import { sendSignal } from '../shell.ts';
@@ -71,6 +72,7 @@ const inspectFormats: Readonly<Record<string, (container: Listed, machine: Machi
   [APPLICATION_QUERIES.STATE_FORMAT]: containerStateLine,
   [APPLICATION_QUERIES.NETWORK_FORMAT]: ({ id, name, pid }) =>
     `${id} ${pid ?? 0} ${name === 'weave' ? 'host' : 'default'}`,
+  [PLACEMENT_FORMAT]: ({ id }) => `${id.slice(0, 12)}  |`,
   [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
   [NAME_SERVERS_FORMAT]: ({ id }) => `${id} 172.17.0.1,`,
   [CONTAINER_QUERIES.HOST_NAME_FORMAT]: ({ id, name, dnsNames }) => `${id} ${dnsNames?.[0] ?? name}.`,

@@ -1,6 +1,7 @@
 import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
+import { restartContainer } from '../world/containers.ts';
 import { formatPeer, restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
 import { fellBackAt, macOf } from '../world/transport.ts';
 import type { World } from '../world/world.ts';
@@ -155,6 +156,13 @@ const dockerRm: StandIn = ({ host }, args) => {
   return result(0, 'weave\n');
 };
 
+/** The simulated `docker start NAME`. */
+const dockerStart: StandIn = ({ world, host }, [name]) => {
+  const container = host.containers.find((one) => one.name === name);
+  if (container?.pid === null) restartContainer(world, host, container);
+  return container?.pid ? result(0, `${name}\n`) : failure(1, `Error: failed to start containers: ${name}\n`);
+};
+
 /** The simulated docker, which knows containers and weave's images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
   const { files, system } = machine;
@@ -177,6 +185,8 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return result(0);
     case 'update':
       return dockerUpdate(machine, args);
+    case 'start':
+      return dockerStart(machine, args);
     case 'rm':
       return dockerRm(machine, args);
     case 'logs':

@@ -1,5 +1,6 @@
 import type { Machine } from '../machine/machine.ts';
 import { apiTooOldError, dockerStoppedError, isFork } from '../releases.ts';
+import { attachContainer } from '../world/containers.ts';
 import type { Container } from '../world/host.ts';
 import { formatPeer, type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
@@ -98,6 +99,15 @@ const psLine = ({ id, addresses }: Container): string => {
   return [id.slice(0, 12), mac, ...addresses].join(' ');
 };
 
+/** The simulated `weave attach`. A container keeps its address if weave still has it. */
+const attach: StandIn = ({ world, host }, args) => {
+  const container = host.containers.find(({ name }) => name === args.at(-1));
+  if (container) attachContainer(world, host, container);
+  return container?.link
+    ? result(0, lines(container.addresses))
+    : failure(1, `Container ${args.at(-1)} not running.\n`);
+};
+
 /** The part of the script that runs in a container of the image weaveexec. */
 const weaveexec: StandIn = async (machine, [name, ...args]) => {
   const { world, host } = machine;
@@ -137,6 +147,8 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
         for (const target of args) changeTarget(world, weaver, target);
         return result(0);
       });
+    case 'attach':
+      return attach(machine, args);
     case 'rmpeer':
       return withWeaver(machine, SCRIPT_ERROR, (weaver) =>
         result(0, `${takeOverAddresses(world, weaver, peer)} IPs taken over from ${peer}\n`),

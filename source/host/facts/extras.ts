@@ -15,5 +15,6 @@ export const EXTRAS = [
   'applications', // The units around weave's, the clients of its proxy, and the health of containers.
   'sockets', // Whom the containers are connected to.
   'ready', // A run of the site's hook of that name.
+  'placement', // The fixed addresses and the volumes of the containers.
 ] as const;
 export type Extra = (typeof EXTRAS)[number];

@@ -27,6 +27,7 @@ export const GAP_SUBJECTS = {
   units: 'units that depend on weave',
   proxy: "clients of weave's proxy",
   health: 'health of containers',
+  placement: 'fixed addresses and volumes',
   connections: 'connections of containers',
   job: 'record of the restart',
   hooks: 'hooks',

@@ -9,6 +9,7 @@ import { hooks, ready } from './hooks.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge } from './path.ts';
+import { placements } from './placement.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
 import { failureLog, scriptVersion, systemd, trial, upgrade } from './script.ts';
 import { sockets } from './sockets.ts';
@@ -45,6 +46,7 @@ export const factTable = {
   keptAdditions,
   job,
   applications,
+  placements,
   protectedFiles,
   sockets,
   hooks,

@@ -6,6 +6,7 @@
 #   applications  the units around weave's, the clients of its proxy, and the health of containers
 #   sockets       whom the containers are connected to
 #   ready         the answer of the site's hook of that name
+#   placement     the fixed addresses and the volumes of the containers
 #
 # Arguments, output and exit code are those of probe.sh, which is included at the end and calls these functions.
 # They use its helpers and variables: $sudo and $long_timeout (command prefixes), $docker (the command), $weave (the
@@ -62,4 +63,5 @@ emit_docker_update() {
 . ./probe/applications.sh
 . ./probe/sockets.sh
 . ./probe/ready.sh
+. ./probe/placement.sh
 . ./probe.sh

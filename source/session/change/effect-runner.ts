@@ -60,20 +60,25 @@ const updateConfig = (changing: ChangingParts | null, log: ChangeLog): void => {
   }
 };
 
+const releasesLock = (run: Run): boolean =>
+  run.ended?.how === 'finished' || (run.ended?.how === 'paused' && needsNoResume(run));
+
 /** Releases the lock of a run that has ended, or keeps it for whoever resumes. */
 const leaveLock = async (
   run: Run,
   changing: ChangingParts | null,
   announcer: StepAnnouncer,
   log: ChangeLog,
-): Promise<void> => {
-  const how = run.ended?.how;
-  const releasesLock = how === 'finished' || (how === 'paused' && needsNoResume(run));
+): Promise<ChangeState['lockExit']> => {
   // Only a lock that stays on the peers needs the latest step.
-  if (releasesLock || how === 'lost-lock') announcer.cancel();
+  if (releasesLock(run) || run.ended?.how === 'lost-lock') announcer.cancel();
   else await announcer.flush();
-  if (releasesLock) await changing?.lock.leave('release', changeEnding(run, log.entries()));
-  else await changing?.lock.leave('keep');
+  const result = await (releasesLock(run)
+    ? changing?.lock.leave('release', changeEnding(run, log.entries()))
+    : changing?.lock.leave('keep'));
+  if (result?.kind !== 'released') return undefined;
+  // It is no news that a host which was away has kept its record.
+  return { leftOn: result.leftOn.filter((id) => !run.context?.unlocked?.has(id)) };
 };
 
 /**
@@ -84,6 +89,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const { clock, changing, reason } = parts;
   let run = firstRun;
   let published: ChangeState;
+  let lockExit: ChangeState['lockExit'];
   const currentRun = () => run;
   const emitter = createEmitter();
   const ending = Promise.withResolvers<void>();
@@ -100,6 +106,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
       log: log.entries(),
       output: log.output(),
       reason,
+      lockExit,
       now: clock.now(),
     };
     emitter.emit();
@@ -122,7 +129,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     inspector.stop();
     if (effect.how === 'finished') updateConfig(changing, log);
     log.writeEffect(effect);
-    await leaveLock(run, changing, announcer, log);
+    if (changing && releasesLock(run)) lockExit = 'releasing';
+    lockExit = await leaveLock(run, changing, announcer, log);
     unsubscribeFromLock?.();
     parts.onEnded();
     publish();

@@ -1,4 +1,5 @@
 import type { Clock, Millis } from '../../base/time.ts';
+import type { LockExit } from '../../change/describe/ended.ts';
 import type { CheckDecisions } from '../../change/engine/open-run.ts';
 import type { Run, RunEvent } from '../../change/engine/run.ts';
 import type { Arguments, StoredParams } from '../../change/params.ts';
@@ -31,6 +32,7 @@ export type HumanEvent = Extract<
       | 'overridden'
       | 'retry'
       | 'skip'
+      | 'work-done'
       | 'waive'
       | 'go-on-without'
       | 'pause'
@@ -49,6 +51,8 @@ export type ChangeState = {
   readonly output: readonly string[];
   /** Ticket or reason; may be empty. */
   readonly reason: string;
+  /** What has become of the lock, once the change has ended. */
+  readonly lockExit?: LockExit;
   readonly now: Millis;
 };
 

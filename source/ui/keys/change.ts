@@ -363,6 +363,9 @@ export const changeKeys: readonly KeyBinding[] = [
     'this peer and the rest without asking',
     onlyIfQuestionWasRead((current) => confirm(current, 'rest')),
   ),
+  stepKey('work-done', 'd', 'my work on the host is done', (current) =>
+    sendIfStillCurrent(current, { kind: 'work-done' }),
+  ),
   stepKey('choice', 'm', 'modify the plan, as the box offers', modifyPlan),
   stepKey('accept', 'a', 'accept the warning in the box', onlyIfQuestionWasRead(acceptWarnings)),
   stepKey('override', 'o', 'override the failed check', override),
@@ -381,8 +384,8 @@ export const changeKeys: readonly KeyBinding[] = [
   {
     keys: ['v'],
     on: ['change'],
-    help: 'all checks, and in a plan all who are affected',
-    label: labelUntilEnded('checks'),
+    help: 'all checks, and the details of a plan',
+    label: (where) => labelUntilEnded(where.context.panel?.kind === 'plan' ? 'details' : 'checks')(where),
     run: runUpdate(toggleChecks),
   },
   {

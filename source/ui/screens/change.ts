@@ -4,9 +4,11 @@ import { type Prose, renderProse } from '../../base/text/render.ts';
 import { affectedBy } from '../../change/affected/affected.ts';
 import { listAffected } from '../../change/affected/describe.ts';
 import type { Panel } from '../../change/describe/panel.ts';
+import { paddedLabel, planRows } from '../../change/describe/plan-rows.ts';
 import { fullTitle, runNames } from '../../change/describe/titles.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
+import { planWarnings } from '../../change/history/acceptances.ts';
 import { proseForView } from '../../cluster/describe/names.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
 import type { ChangeState } from '../../session/change/model.ts';
@@ -51,6 +53,19 @@ function checkLines(change: ChangeState, columns: number): readonly Line[] {
   }
   if (checks.length === 0) lines.push(line('   none now'));
   return lines;
+}
+
+/** The most names in a list of a plan's details. */
+const maxDetailedNames = 500;
+
+/** Draws those rows of a plan that have an explanation, with their whole lists. */
+function explainedRowLines({ run }: ChangeState, columns: number): readonly Line[] {
+  const rows = run.at === 0 ? planRows(withPlannedState(run)).filter(({ explanation }) => explanation) : [];
+  const lines = rows.flatMap((row) => {
+    const text = renderProse(msg`${row.text(maxDetailedNames)}. ${row.explanation}`, runNames(run));
+    return wrapWithLabel(` ${paddedLabel(row)}`, text, columns);
+  });
+  return lines.length === 0 ? [] : [line(' WHAT WILL HAPPEN', 'strong'), ...lines, blank];
 }
 
 /** Draws all whom a plan affects. Later steps don't read that again. */
@@ -100,7 +115,7 @@ const roomForChecks = 6;
 
 const confirmingActions = ['yes', 'first', 'rest', 'accept'];
 /** The actions that the key bar shows even if the pane does. */
-const repeatedActions = ['yes', 'accept', 'close'];
+const repeatedActions = ['yes', 'accept', 'work-done', 'close'];
 
 /** Returns the keys of the bar. A question that is `cut` off can't be confirmed, so the bar doesn't offer that. */
 function changeKeyHints(
@@ -131,6 +146,29 @@ function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly 
   // That may leave two blank lines in a row.
   const lines = unquoted.filter(({ text }, index) => text !== '' || unquoted[index - 1]?.text !== '');
   return panelPane({ ...panel, lines }, context.columns, dialogLines);
+}
+
+/** The actions whose label on the key bar says enough. */
+const obviousActions = ['ticket', 'cancel', 'copy', 'close', 'pause', 'check'];
+
+/** Returns a panel without its obvious keys, and then without its blank lines, if that spares the scrolling. */
+function fitPanel(context: ScreenContext, panel: Panel, room: number): Panel {
+  const actions = panel.actions.map((offer) =>
+    obviousActions.includes(offer.action) ? { ...offer, does: '' } : offer,
+  );
+  const forms = [
+    panel,
+    { ...panel, actions },
+    { ...panel, actions, lines: panel.lines.filter(({ text }) => text !== '') },
+  ];
+  return forms.find((form) => paneHeight(changePane(context, form, null)) <= room) ?? panel;
+}
+
+/** Returns the text for a ticket. It has the warnings that the last screen only counts. */
+function copiedText({ run, log }: ChangeState, { lines }: Panel): string {
+  const warnings =
+    run.ended?.how === 'finished' ? planWarnings(log).map((text) => `Accepted in the plan: ${text}`) : [];
+  return [fullTitle(run), ...lines.map(({ text }) => text.trimEnd()), ...warnings].join('\n');
 }
 
 /**
@@ -165,18 +203,19 @@ export function changeScreen(
   at: ScreenOf<'change'>,
   dialogLines: readonly Line[] | null = null,
 ): Drawing {
-  const { change, panel, columns } = context;
-  if (change === null || panel === null)
+  const { change, columns } = context;
+  if (change === null || context.panel === null)
     return createDrawing(placeholderBody('Checking the hosts…'), keyHints(context));
 
   const { room, withProgress } = layOutProgress(context, change);
   const isPlan = change.run.lock.kind === 'none';
+  const panel = dialogLines === null ? fitPanel(context, context.panel, room) : context.panel;
   const pane = changePane(context, panel, dialogLines);
   const below = isPlan ? [] : linesBelowPane(context, change.run, panel);
   // What the copy key copies.
   const subject = {
     name: 'the change',
-    text: () => [fullTitle(change.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
+    text: () => copiedText(change, panel),
   };
   if (dialogLines !== null) {
     const { body, cut } = showQuestion(pane, dialogLines.length, room, below);
@@ -185,7 +224,7 @@ export function changeScreen(
 
   const checks =
     at.open === 'checks'
-      ? [affectedLines, checkLines].flatMap((draw) => draw(change, mainPaneWidth(columns)))
+      ? [explainedRowLines, affectedLines, checkLines].flatMap((draw) => draw(change, mainPaneWidth(columns)))
       : [];
   // The list of checks replaces a pane that leaves it no room.
   const showsOnlyChecks = checks.length > 0 && room - paneHeight(pane) < roomForChecks;

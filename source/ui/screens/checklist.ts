@@ -1,5 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
+import { currentWork } from '../../change/describe/maintenance.ts';
+import { type HostTurn, hostTurns, WORK_STATES } from '../../change/describe/patch-day.ts';
 import { unpassedNote } from '../../change/describe/task-outcome.ts';
 import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/describe/titles.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
@@ -11,8 +13,13 @@ import {
   taskPosition,
   tasksToConfirm,
 } from '../../change/engine/tasks.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import {
+  describePeer,
+  displayName,
+  hostDisplayName,
+  type StyledText,
+} from '../../cluster/describe/peer-status.ts';
 import { outsidersIn } from '../../cluster/members/queries.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { formatStepPosition } from '../../lock/record.ts';
@@ -113,6 +120,43 @@ function checklistPane(
   };
 }
 
+/** Returns the checklist of a patch day: a line for each host, around the current one. */
+function hostsPane(
+  view: ClusterView,
+  turns: readonly HostTurn[],
+  frame: Pick<ChangeState, 'reason'> & { readonly title: string },
+  width: number,
+  height: number,
+): PaneContent {
+  // The state of the current host is the change's own doing.
+  const troubleOf = ({ host, isCurrent }: HostTurn) => {
+    const peer = isCurrent ? undefined : view.peers.find(({ id }) => id === host);
+    const status = peer && describePeer(peer, view);
+    return status?.tone === 'warning' || status?.tone === 'critical'
+      ? span(`${severityGlyph[status.tone]} ${status.text}`, status.tone)
+      : '';
+  };
+  const lines = drawRows<HostTurn>(
+    [
+      { cell: ({ phase }) => phaseSigns[phase], padding: [0, 0] },
+      { cell: ({ host }) => displayName(view, host), padding: [0, 2] },
+      { cell: (turn) => troubleOf(turn) || span(turn.state, turn.isCurrent ? 'strong' : 'plain') },
+    ],
+    turns,
+  );
+  const page = Math.max(1, height - frameHeight);
+  const current = Math.max(
+    0,
+    turns.findLastIndex(({ phase }) => phase !== 'waiting'),
+  );
+  const top = windowTop(current - Math.floor(page / 2), current, page, lines.length);
+  const notes = [frame.reason, lines.length > page ? `and ${lines.length - page} more` : ''].filter(Boolean);
+  return {
+    ...thinPane(frame.title, width, lines.slice(top, top + page)),
+    footer: notes.length === 0 ? [] : line(` ${notes.join(', ')} `, 'dim'),
+  };
+}
+
 /** Returns the state of a host that is being added. Its weave need not run yet, but SSH must work. */
 const joiningState = ({ poll }: HostState) =>
   poll?.kind === 'silent' && poll.why.layer === 'ssh' && poll.why.waitsFor === undefined
@@ -123,15 +167,20 @@ const joiningState = ({ poll }: HostState) =>
  * Returns the live states of the peers in at most `height` lines. If there are too many for a line each,
  * those in one state share it.
  */
-function peersPane(view: ClusterView, width: number, height: number): PaneContent {
+function peersPane(view: ClusterView, { run, now }: ChangeState, width: number, height: number): PaneContent {
+  const work = currentWork(run, now);
+  const statusOf = (peer: PeerView): StyledText =>
+    work?.host === peer.id && work.stage !== 'overdue'
+      ? { tone: 'info', text: WORK_STATES[work.stage].state }
+      : describePeer(peer, view);
   const room = height - frameHeight;
   const joining = outsidersIn(view, 'joining');
   const hasLinePerPeer = view.peers.length + joining.length <= room;
   const groups = hasLinePerPeer
     ? groupsBy(view.peers, ({ id }) => id)
-    : groupsBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
+    : groupsBy(troubleFirst(view), (peer) => statusOf(peer).text);
   const rows = groups.map((peers) => {
-    const { tone, text } = describePeer(peers[0], view);
+    const { tone, text } = statusOf(peers[0]);
     const who = peers.length === 1 ? displayName(view, peers[0].id) : plural(peers.length, 'peer');
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
@@ -175,6 +224,17 @@ export function progressBeside(
   height: number,
 ): readonly PaneContent[] {
   const width = sidePaneWidth(columns);
+  const turns = hostTurns(change.run, change.now);
+  if (turns.length > 0)
+    return [
+      hostsPane(
+        model.view,
+        turns,
+        { ...change, title: titleBeside(change, columns) ?? 'hosts' },
+        width,
+        height,
+      ),
+    ];
   const reservedForPeers = height >= 3 * minPaneHeight ? minPaneHeight : 0;
   const checklist = checklistPane(
     change,
@@ -183,7 +243,9 @@ export function progressBeside(
     height - reservedForPeers,
   );
   const freeLines = height - paneHeight(checklist);
-  return freeLines < minPaneHeight ? [checklist] : [checklist, peersPane(model.view, width, freeLines)];
+  return freeLines < minPaneHeight
+    ? [checklist]
+    : [checklist, peersPane(model.view, change, width, freeLines)];
 }
 
 /** Returns the checklist and, beside it, the peers, for the `height` lines that are free below the question. */
@@ -194,22 +256,31 @@ export function progressBelow(
 ): readonly PaneContent[] {
   const width = usableWidth(columns);
   if (height < minPaneHeight || width < minChecklistWidth) return [];
-  const peers = peersPane(model.view, minPeersWidth, height);
+  const turns = hostTurns(change.run, change.now);
+  if (turns.length > 0) return [hostsPane(model.view, turns, { ...change, title: 'hosts' }, width, height)];
+  const peers = peersPane(model.view, change, minPeersWidth, height);
   const frameWidth = minPeersWidth - textWidth(minPeersWidth);
   const peersWidth = Math.max(minPeersWidth, ...peers.lines.map((row) => lineWidth(row) + frameWidth));
   if (width - peersWidth < minChecklistWidth) return [checklistPane(change, 'steps', width, height)];
   return [checklistPane(change, 'steps', width - peersWidth, height), { ...peers, width: peersWidth }];
 }
 
+function hostPosition(turns: readonly HostTurn[]): string {
+  const index = turns.findIndex(({ isCurrent }) => isCurrent);
+  return index < 0 ? '' : `host ${index + 1} of ${turns.length}`;
+}
+
 /** Draws the progress of a change in one line, for a terminal without room for the checklist. */
 export function taskLine(model: ChangeState, columns: number): Line {
   const run = withPlannedState(model.run);
   const tasks = buildTasks(run);
-  const position = run.ended?.how === 'finished' ? '' : formatStepPosition(taskPosition(tasks, run.at));
+  const turns = hostTurns(model.run, model.now);
+  const place = turns.length > 0 ? hostPosition(turns) : formatStepPosition(taskPosition(tasks, run.at));
+  const position = run.ended?.how === 'finished' ? '' : place;
   const withTitle = (title: string): Line => [
     span(title, 'strong'),
     span(position === '' ? '   ' : `   ${position}   `),
-    ...tasksToConfirm(tasks).map(({ phase }) => phaseSigns[phase]),
+    ...(turns.length > 0 ? turns : tasksToConfirm(tasks)).map(({ phase }) => phaseSigns[phase]),
   ];
   // To keep the current step visible, a long line drops first the addresses and then the full names.
   const withAddresses = withTitle(fullTitle(run));

@@ -159,7 +159,7 @@ it('lists an exposed address in the plan only if the host may reboot', () => {
   const lists = (change: typeof restart) =>
     planPage(change, contextOf({ bridgeAddresses: ['10.32.0.9/12'] }))
       .join()
-      .includes('restores them: 10.32.0.9/12');
+      .includes('Restores    10.32.0.9/12');
   expect([lists(restart), lists(changeOf('restart-together', five))]).toEqual([true, false]);
 });
 
@@ -282,7 +282,7 @@ describe("the host's own file", () => {
     const context = contextOf({ ...after, file: fileAfterStop(before) });
     const check = stepOf(restart, 'preflight').preconditions.find(({ id }) => id === 'saved-names');
     expect(textOf(check?.run(context).because ?? '')).toMatch(warning);
-    expect(planPage(restart, context).join().includes('restores them')).toBe(lines.length > 0);
+    expect(planPage(restart, context).join().includes('  Restores  ')).toBe(lines.length > 0);
     const restore = commandOf(stepOf(restart, 'names-after-start', { [`added:${h2}`]: ['1'] }));
     expect(restore?.inJob?.(h2, context)?.input?.reveal().trimEnd().split('\n')).toEqual(['await', ...lines]);
   });

@@ -1,7 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import {
+  addressChangesOf,
+  summarizeAddressChanges,
+} from '../../../source/change/affected/address-changes.ts';
 import { affectedBy } from '../../../source/change/affected/affected.ts';
 import { listAffected, summarizeAffected } from '../../../source/change/affected/describe.ts';
+import { addressState } from '../../../source/change/applications/addresses.ts';
 import { plannedRun, planPage } from '../../../source/change/describe/plan.ts';
+import { planRows } from '../../../source/change/describe/plan-rows.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../source/change/review/plan-differences.ts';
@@ -167,7 +173,7 @@ it('is in JSON, blocks nothing, and never makes a saved plan invalid', () => {
     ],
     notChecked: [],
   });
-  expect(planPage(remove, busy).join(' ')).toContain('is in use by billing');
+  expect(planPage(remove, busy).join(' ')).toContain('In use by   billing');
   for (const now of [busy, unreadable]) {
     expect(planContent(remove, now).blocked).toBe(false);
     expect(planDifferences(planContent(remove, quiet), planContent(remove, now))).toEqual([]);
@@ -190,3 +196,39 @@ it.each([
     expect([asked(0), asked(1)]).toEqual([expected, []]);
   },
 );
+
+it.each<[string, OpenSockets[], string[]]>([
+  ['nobody is connected', [], ['No replica: orders.weave.local']],
+  [
+    'a client',
+    [socket(orders, '10.32.0.4')],
+    ['In use by: billing on h1, at this moment', 'No replica: orders.weave.local (in use)'],
+  ],
+  [
+    'a server',
+    [socket(pages, '10.32.0.4', 'outgoing')],
+    ['Talks to: billing on h1, at this moment', 'No replica: orders.weave.local'],
+  ],
+  [
+    'members of one service',
+    [socket(pages, '10.32.0.3'), socket(pages, '10.32.0.3', 'outgoing')],
+    ['In use: app-2 and app-3 use each other', 'No replica: orders.weave.local'],
+  ],
+])('the rows of a plan: %s', (_, sockets, expected) => {
+  const [, ...rows] = planRows(plannedRun(remove, worldWith(open(...sockets))));
+  expect(rows.map(({ label, text }) => `${label}: ${textOf(text(3))}`.replaceAll('10.77.0.1', 'h'))).toEqual(
+    expected,
+  );
+});
+
+it('names the clients that the plan knew of a container with a new address', () => {
+  const planContext = worldWith(open(socket(orders, '10.32.0.4')));
+  const saved = addressState.write(
+    { lines: ['app-2 10.32.0.2 10.32.0.1', 'app-1 10.32.0.1 10.32.0.7'] },
+    host('h3'),
+  );
+  const changes = addressChangesOf({ ...plannedRun(remove, planContext), saved, planContext }) ?? [];
+  expect(summarizeAddressChanges(changes).map((summary) => textOf(summary(1)))).toEqual([
+    'app-1 10.32.0.7 (was 10.32.0.1, used by billing on 10.77.0.11); the log has 1 more',
+  ]);
+});

@@ -362,13 +362,19 @@ describe('after the start', () => {
       undefined,
       'is not running. Run on h2: docker start db',
     ],
-    ['runs without weave', db(), db(), [[byHand], []], 'runs without weave. Run on h2: weave attach db'],
+    [
+      'runs without weave',
+      db(),
+      db(),
+      [[byHand], []],
+      'runs without weave. Run on h2: weave attach 10.32.0.7/12 db',
+    ],
     [
       'does so, and was unhealthy before',
       db({ health: 'unhealthy' }),
       db({ health: 'unhealthy' }),
       [[byHand], []],
-      'runs without weave. Run on h2: weave attach db',
+      'runs without weave. Run on h2: weave attach 10.32.0.7/12 db',
     ],
     [
       'had an address of its own',
@@ -413,7 +419,7 @@ describe('after the start', () => {
     };
     const context = contextAt(60, [...shop(), state('a', { status: 'exited 0' })]);
     expect(objections(maintain, `traffic:${h2}`, context, saved)).toBe(
-      'block: The container a on h2 is not running (exit code 0). Run on h2: docker start a; weave attach a\nwarn: 1 container on h2 did not come back. c no longer exists.',
+      'block: The container a on h2 is not running (exit code 0). Run on h2: docker start a; weave attach 10.32.0.7/12 a\nwarn: 1 container on h2 did not come back. c no longer exists.',
     );
   });
 

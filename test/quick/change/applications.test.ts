@@ -133,19 +133,14 @@ describe('the plan', () => {
   });
 
   it.each<[string, typeof restart, Lines, RegExp]>([
-    [
-      'the units that stop',
-      restart,
-      shop(),
-      /stop with weave, and this change starts them again: shop.service/,
-    ],
+    ['the units that stop', restart, shop(), /Restarts +shop.service/],
     [
       'a program at the proxy',
       restart,
       [weave(), 'proxy-client - 42 compose'],
-      /proxy on h2 lose their connection.*compose \(pid 42\)/,
+      /Disconnects compose \(pid 42\) from weave's proxy/,
     ],
-    ['what fails already', restart, shop(FAILED), /fail already.*shop.service/],
+    ['what fails already', restart, shop(FAILED), /Not awaited shop.service/],
     [
       'a health check with a long interval',
       restart,
@@ -227,12 +222,14 @@ describe('the plan', () => {
     expect(text).toMatch(/Not checked on h2: .*units that depend on weave/);
   });
 
-  it('warns before a reboot only of the containers that no unit starts', () => {
-    const attached = ['db', 'cache'].map((name) => container(name, { restartPolicy: 'no' }));
+  it('offers to bring back what no unit starts after a reboot, and warns only of what it cannot', () => {
+    const attached = ['db', 'cache', 'unread'].map((name) => container(name, { restartPolicy: 'no' }));
     const context = contextAt(0, [...shop(), state('db', { owner: 'shop.service' }), state('cache')], 'h2', {
       attached,
     });
-    expect(planPage(maintain, context).join()).toContain("1 container won't come back without help: cache");
+    expect(planPage(maintain, context).join()).toMatch(
+      /1 container won't come back without help: unread.*Brings back cache after a reboot/,
+    );
   });
 
   it('is remembered by a removal, whose failure then names the unit that has started weave again', () => {

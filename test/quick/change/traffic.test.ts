@@ -171,7 +171,7 @@ describe('containers', () => {
     [
       'a removal',
       changeOf('remove-peer', five, 'h2'),
-      "warn: When weave is reset, 4 containers on h2 will lose the weave network: c n m p. Start them on another host first. A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: c n.",
+      "warn: When weave is reset, 4 containers on h2 will lose the weave network: c n m p. Start them on another host first. A fixed address can move only after the reset. A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: c n.",
     ],
   ])('get a warning only if they need help after %s', (_, change, expected) => {
     expect(said('preflight', 'containers', occupied, change)).toBe(expected);
@@ -206,7 +206,7 @@ describe('containers', () => {
         changeOf('remove-peer', five, 'h2'),
       ),
     ).toBe(
-      'warn: When weave is reset, 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Start them on another host first.',
+      'warn: When weave is reset, 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Start them on another host first. A fixed address can move only after the reset.',
     );
   });
 });

@@ -107,3 +107,8 @@ it.each([
     expect(new Set(peers.map((line) => width(line.slice(0, line.indexOf('10.77.0.'))))).size).toBe(1);
   }
 });
+
+it('offers to start a plan of which only obvious keys and blank lines would not fit', () => {
+  const lines = frame(shown('plan'), 70, 16).map(plain);
+  expect(lines.at(-1)).toMatch(/^ y start .*e ticket/);
+});

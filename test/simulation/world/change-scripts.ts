@@ -106,6 +106,14 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     return result(0);
   },
   'weave-restore': restoreUnits,
+  'weave-revive': async (machine, args) => {
+    let code = 0;
+    for (let at = 4; at < args.length; at += 3) {
+      const [verb = '', name = ''] = args.slice(at);
+      if ((await call(machine, verb === 'attach' ? 'weave' : 'docker', verb, name)).code !== 0) code = 1;
+    }
+    return result(code);
+  },
   'weave-connect': weave,
   'weave-forget': weave,
   'weave-prime': (machine) =>

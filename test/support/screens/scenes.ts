@@ -62,6 +62,7 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
         : describeChange(change.run, change.steps, change.now, {
             ticket: shown.ticket ?? '',
             log: change.log,
+            lockExit: change.lockExit,
             likelyCause: (blocks) => describeLikelyCause(shown.model.view, change.run.procedure, blocks),
             openFindings: () => describeOpenFindings(shown.model.view, change.run.procedure),
           }),

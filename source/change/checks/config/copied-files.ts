@@ -1,8 +1,11 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
+import { fixedPeers } from '../../../cluster/members/queries.ts';
 import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import type { FileDiff, WrittenFile } from '../../../host/files/file-diff.ts';
+import { fileDiff } from '../../../host/files/file-diff.ts';
+import { redactEnvironmentFile } from '../../../host/files/redaction.ts';
 import type { FileState } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
@@ -104,6 +107,21 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
   );
 };
 
+/** Whether all that a diff hides is the line with the password, and every peer has exactly that line. */
+const hidesOnlySharedPassword = (context: CheckContext, { named, runs }: FileDiff): boolean =>
+  runs.length === 0 &&
+  fixedPeers(context.view).length > 0 &&
+  fixedPeers(context.view).every(({ id }) => {
+    const facts = lookUpHost(context, id).facts;
+    return [facts?.file, ...(facts?.setup?.otherFiles ?? [])].some((file) => {
+      const parts = redactEnvironmentFile(file?.content?.reveal() ?? '');
+      return fileDiff(
+        [],
+        parts.filter(({ sets }) => sets === 'WEAVE_PASSWORD'),
+      ).named.same(named);
+    });
+  });
+
 /**
  * Returns a check that warns if a file copied from the host `from` has content that its diff hides, such as secrets, or
  * runs other programs as root. A person must then accept that content.
@@ -114,12 +132,10 @@ export const warnOfHiddenContent = (
 ): Check =>
   predictable(
     check('hidden', msg`All that comes from ${hostRef(from)} is shown`, (context) => {
-      const {
-        hiddenLines: hidden = [],
-        runs: programSettings = [],
-        named: unredactedText,
-      } = diff(context) ?? {};
+      const written = diff(context);
+      const { hiddenLines: hidden = [], runs: programSettings = [], named: unredactedText } = written ?? {};
       if (hidden.length + programSettings.length === 0) return null;
+      if (written && hidesOnlySharedPassword(context, written)) return null;
       const sentences: Message[] = [];
       if (hidden.length > 0)
         sentences.push(

@@ -7,6 +7,7 @@ import { countContainers, survivesReset } from '../../../host/containers.ts';
 import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
+import { describeWhenToMove } from '../../affected/relocation.ts';
 import { applicationsOn, containerStatesOn, unitOn } from '../../applications/running.ts';
 import {
   type Check,
@@ -144,24 +145,36 @@ const lossByResettingUnit: ContainerRisk = (context, hosts) => {
   );
 };
 
-const lossByReboot: ContainerRisk = (context, hosts) => {
-  const lostOn = (id: HostAddress) =>
-    attachedContainers(context, id).filter(
-      (one) => whyLostByReboot(one) && !isStartedByUnit(context, id, one),
+/** Returns the containers that a reboot leaves behind, and whether the change can offer to bring each back. */
+export const leftByReboot = (context: CheckContext, hosts: readonly HostAddress[]) =>
+  hosts
+    .filter((host) => !unitResetsWeave(context, host))
+    .flatMap((host) =>
+      attachedContainers(context, host).flatMap((container) => {
+        const why = whyLostByReboot(container);
+        if (why === null || isStartedByUnit(context, host, container)) return [];
+        const state = containerStatesOn(context, host)?.find(({ id }) => id === container.id);
+        const isOffered = state !== undefined && !state.isAutoRemoved && state.unit === null;
+        return { host, name: container.name, why: state?.isAutoRemoved ? 'deleted by --rm' : why, isOffered };
+      }),
     );
-  const occupied = hosts.filter((id) => !unitResetsWeave(context, id) && lostOn(id).length > 0);
-  const lost = occupied.flatMap(lostOn).map((one) => `${one.name} (${whyLostByReboot(one)})`);
-  if (lost.length === 0) return null;
-  return msg`If you reboot ${listHosts(occupied)}, ${plural(lost.length, 'container')} won't come back without help: ${listSome(lost, ', ')}.`;
-};
+
+export function describeLeftByReboot(left: ReturnType<typeof leftByReboot>): Message | null {
+  if (left.length === 0) return null;
+  const hosts = listHosts([...new Set(left.map(({ host }) => host))]);
+  const names = listSome(
+    left.map(({ name, why }) => `${name} (${why})`),
+    ', ',
+  );
+  return msg`If you reboot ${hosts}, ${plural(left.length, 'container')} won't come back without help: ${names}.`;
+}
+
+const lossByReboot: ContainerRisk = (context, hosts) =>
+  describeLeftByReboot(leftByReboot(context, hosts).filter(({ isOffered }) => !isOffered));
 
 const lossByReset: ContainerRisk = (context, hosts) => {
   const loss = describeLoss(context, hosts);
-  const { containers } = describeContainers(context, hosts);
-  return (
-    loss &&
-    msg`When weave is reset, ${loss}. Start ${containers.length === 1 ? 'it' : 'them'} on another host first.${describeUnstartable(context, hosts)}`
-  );
+  return loss && msg`When weave is reset, ${loss}. ${describeWhenToMove(context, hosts)}${describeUnstartable(context, hosts)}`;
 };
 
 /**
@@ -187,4 +200,7 @@ export const warnOfContainersAtRestart = (
 
 /** Warns of the containers that lose the weave network when weave is reset on these hosts. */
 export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =>
-  containerCheck(ids, msg`No container on ${listHosts(ids)} loses its network`, () => true, [lossByReset]);
+  withReads(
+    readsOn(ids, 'placement'),
+    containerCheck(ids, msg`No container on ${listHosts(ids)} loses its network`, () => true, [lossByReset]),
+  );

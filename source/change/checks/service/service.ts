@@ -258,6 +258,9 @@ export const hasRebooted = (id: HostAddress): Check =>
     return boot.value === before ? msg`${hostRef(id)} answers, and has not rebooted yet.` : null;
   });
 
+export const isRebooted = (context: CheckContext, id: HostAddress): boolean =>
+  hasRebooted(id).run(context).level === 'pass';
+
 /**
  * Returns a check that warns if weave still runs on a host that is to reboot, because the reboot would cut its links
  * abruptly. It passes if the host can't be read or has rebooted already.
@@ -265,7 +268,7 @@ export const hasRebooted = (id: HostAddress): Check =>
 export const stoppedBeforeReboot = (id: HostAddress): Check =>
   checkOn([id], 'down', msg`Weave is stopped on ${hostRef(id)}`, (context) => {
     if (lookUpHost(context, id).facts === null || isWeaveStopped(context, id)) return null;
-    if (hasRebooted(id).run(context).level === 'pass') return null;
+    if (isRebooted(context, id)) return null;
     return warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`);
   });
 

@@ -117,12 +117,13 @@ inspect() {
   # Its lines may be long, so no background job may print meanwhile.
   if wants applications; then emit_applications; fi
   if wants sockets; then emit_sockets; fi
+  if wants placement; then emit_placements; fi
   if [ -n "$will_start" ]; then emit_images & fi
   if wants trial; then emit_weave_trial & fi
   emit_write_trials
   emit_protected_files
   if wants starts || wants upgrade; then emit_iptables; fi
-  # These two are in probe-extended.sh, as are emit_applications and emit_sockets.
+  # These two are in probe-extended.sh, as are emit_applications, emit_sockets and emit_placements.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi
   # Test whether each HOST resolves and accepts a connection on PORT, 16 hosts at a time.

@@ -17,42 +17,62 @@ const linesAbout = (change: Procedure, pattern: RegExp) =>
     .map((line) => line.trim().replaceAll(/10\.77\.0\.1(\d)/g, 'h$1'));
 
 describe('a plan says the outage once, and without a warning', () => {
-  it.each<[string, Procedure, string]>([
-    ['a restart', restart, '2 containers on h2 lose the weave network for about 10 s: db api.'],
+  it.each<[string, Procedure, string, string]>([
+    [
+      'a restart',
+      restart,
+      '2 containers on h2 lose the weave network for about 10 s: db api.',
+      'for about 10 s: db and api',
+    ],
     [
       'a restart of a host without containers',
       changeOf('restart-peer', five, 'h1'),
       'Weave is down for about 10 s. No container uses it.',
+      'weave is down for about 10 s; no container uses it',
     ],
     [
       'a maintenance',
       maintenanceOf(five, 'h4'),
       '1 container on h4 loses the weave network until weave is started again: web.',
+      'until your work is done: web',
     ],
     [
       'a restart of all',
       changeOf('restart-all', five),
       '3 containers on h2 h4 lose the weave network for about 10 s, one host at a time: db api web.',
+      'for about 10 s, one host at a time: db, api and web',
     ],
     [
       'a restart together',
       changeOf('restart-together', five),
       '3 containers on h2 h4 lose the weave network for about 6 s, all at the same time: db api web.',
+      'for about 6 s, all at the same time: db, api and web',
     ],
     [
       'a new password',
       changeOf('password', five),
       '3 containers on h2 h4 lose the weave network for about 6 s, all at the same time: db api web.',
+      'for about 6 s, all at the same time: db, api and web',
     ],
-  ])('of %s', (_, change, expected) => {
-    expect(linesAbout(change, /weave network|Weave is down|^▲.*container/)).toEqual([`• ${expected}`]);
+  ])('of %s', (_, change, inJson, row) => {
+    expect(linesAbout(change, /weave network|Outage|^▲.*container/)).toEqual([`Outage      ${row}`]);
+    expect(planContent(change, occupied).about.map((line) => line.replaceAll('10.77.0.1', 'h'))).toContain(
+      inJson,
+    );
   });
 });
 
-it('does not call the loss by a reset expected', () => {
-  expect(linesAbout(changeOf('remove-peer', five, 'h2'), /^[•▲].* lose/)).toEqual([
+it('puts what is risky before what will happen, and that before the steps', () => {
+  expect(linesAbout(changeOf('remove-peer', five, 'h2'), / lose|Outage|^1 /)).toEqual([
     expect.stringMatching(/^▲ warning: When weave is reset, 2 containers on h2 will lose/),
+    'Outage      for good: db and api',
+    '1  Disable and reset weave on h2',
   ]);
+});
+
+it('gives a name its host only where another has it, too', () => {
+  const twins = healthy({ hosts: { h2: running('db', 'api'), h4: running('db') } });
+  expect(planPage(changeOf('restart-all', five), twins).join()).toContain('db on h2, api and db on h4');
 });
 
 describe('a saved plan', () => {
@@ -79,6 +99,7 @@ describe('a saved plan', () => {
   it.each([
     ['containers', true],
     ['observers', false],
+    ['file/hidden', false],
   ])('holds although its release warned of the %s', (id, varies) => {
     const checks = [
       ...plan.checks.filter((check) => check.id !== id),

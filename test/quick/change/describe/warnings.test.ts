@@ -2,13 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { hostRef, type Message, msg } from '../../../../source/base/text/message.ts';
 import type { CheckRecord } from '../../../../source/change/checks/check.ts';
 import { acceptedText, mergeIssues, warn, warnUnless } from '../../../../source/change/checks/check.ts';
+import { warnOfHiddenContent } from '../../../../source/change/checks/config/copied-files.ts';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { groupWarnings } from '../../../../source/change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../../../source/change/engine/evaluate-step.ts';
 import { loggedAcceptances } from '../../../../source/change/history/acceptances.ts';
-import { host, peersLine } from '../../../support/cluster/world.ts';
+import { fileDiff } from '../../../../source/host/files/file-diff.ts';
+import { redactEnvironmentFile } from '../../../../source/host/files/redaction.ts';
+import { fileOf, host, peersLine } from '../../../support/cluster/world.ts';
 import { type PlayedChange, playChange, procedureFor } from '../../../support/plans/played-change.ts';
 import { addFixture, type Fixture, five, member } from '../../../support/plans/recorded-changes.ts';
+import { worldAt } from '../../../support/plans/steps.ts';
 
 const sync = procedureFor('align', host('h1'));
 
@@ -117,4 +121,16 @@ it('logs the condition on which a warning was accepted, also beside another warn
   expect(warning && acceptedText(warning)).toBe(
     'h6 refuses SSH. Accepted on the condition that it is off. h5 is slow.',
   );
+});
+
+it.each([
+  ['a password that all peers share', ['WEAVE_PASSWORD=one'], 'WEAVE_PASSWORD=one', 'pass'],
+  ['a password that one peer lacks', ['WEAVE_PASSWORD=one'], 'WEAVE_PASSWORD=two', 'warn'],
+  ['another secret beside it', ['WEAVE_PASSWORD=one', 'API_TOKEN=x7'], 'WEAVE_PASSWORD=one', 'warn'],
+])('the copy of %s', (_, lines, onH5, level) => {
+  const hosts = Object.fromEntries(
+    five.map((name) => [name, { file: fileOf([peersLine(...five), ...(name === 'h5' ? [onH5] : lines)]) }]),
+  );
+  const check = warnOfHiddenContent(host('h1'), () => fileDiff([], redactEnvironmentFile(lines.join('\n'))));
+  expect(check.run(worldAt('18-golden-add/0-before')({ hosts })).level).toBe(level);
 });

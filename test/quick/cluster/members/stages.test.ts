@@ -526,7 +526,7 @@ describe('an observer', () => {
     if (typeof plan === 'string') throw new Error(plan);
     const page = planPage(plan, { now: view.at, view, readings: new Map(), saved: {} });
     expect(page.filter((line) => line.includes('observers'))).toEqual([
-      expect.stringMatching(/^ {2}• This change leaves out the observers: \S+\.$/),
+      expect.stringMatching(/^ {2}Leaves out {2}the observers: \S+$/),
     ]);
   });
 

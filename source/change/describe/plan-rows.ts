@@ -1,0 +1,78 @@
+import { listPlannedHooks } from '../hooks/describe.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
+import { describeGaps } from '../../cluster/describe/gaps.ts';
+import { affectedBy } from '../affected/affected.ts';
+import { affectedRows } from '../affected/describe.ts';
+import { applicationRows, forecastApplications } from '../applications/forecast.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { describeContainers } from '../checks/network/containers.ts';
+import type { Run } from '../engine/run.ts';
+import { allSteps } from '../engine/run-update.ts';
+import { describeLeftOutObservers } from '../steps/observers.ts';
+import { hostAddresses, maintenanceOf } from '../steps/step.ts';
+import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages } from './risks.ts';
+import { listOrCount, type Row } from './row.ts';
+
+// What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.
+// These rows are never compared with a saved plan. A risk is the warning of a check instead.
+
+/** Returns the rows about one subject; none if there is nothing to say. */
+type Subject = (run: Run, context: CheckContext) => readonly Row[];
+
+const outages: Subject = (run, context) =>
+  plannedOutages(run, context).flatMap((outage): Row | readonly [] => {
+    const { hosts, lasts, order } = outage;
+    const isForWork = lasts === 'until-started' && allSteps(run).some(maintenanceOf);
+    const time = `${isForWork ? 'until your work is done' : describeTimeWithout(run, context, outage)}${order}`;
+    const { total } = describeContainers(context, hosts);
+    const isKnown = areContainersKnown(context, hosts);
+    if (isKnown && total === 0)
+      return lasts === 'for-good'
+        ? []
+        : { label: 'Outage', text: () => `weave is down ${time}; no container uses it` };
+    const names = containerNames(context, hosts);
+    const who = (most: number): Message =>
+      isKnown ? listOrCount(names, most, 'container', total) : msg`the containers on ${listHosts(hosts)}`;
+    return {
+      label: 'Outage',
+      text: (most) => msg`${time}: ${who(most)}`,
+      explanation: "Meanwhile they can't reach other hosts over weave, or look up names in weaveDNS.",
+    };
+  });
+
+const whoIsAffected: Subject = (run) => {
+  const affected = affectedBy(run);
+  return affected ? affectedRows(affected) : [];
+};
+
+const applications: Subject = ({ procedure: { steps, initialState, hosts } }, context) =>
+  applicationRows(forecastApplications(steps(initialState), hostAddresses(hosts), context));
+
+const hooks: Subject = ({ procedure: { steps, initialState } }, context) => {
+  const list = listPlannedHooks(steps(initialState), context);
+  return list === null ? [] : [{ label: 'Hooks', text: () => list, explanation: "These are your site's own programs, and run as root." }];
+};
+
+const observers: Subject = ({ procedure: { steps, initialState, leftOutObservers = [] } }) =>
+  describeLeftOutObservers(steps(initialState), leftOutObservers).map(() => ({
+    label: 'Leaves out',
+    text: () => msg`the observers: ${listHosts(leftOutObservers)}`,
+  }));
+
+/** The subjects, in the order of importance. */
+const SUBJECTS: readonly Subject[] = [outages, whoIsAffected, applications, hooks, observers];
+
+/** Returns the rows of a plan that say what will happen. */
+export function planRows(run: Run): readonly Row[] {
+  const { context } = run;
+  return context === null ? [] : SUBJECTS.flatMap((rowsOf) => rowsOf(run, context));
+}
+
+export const LABEL_WIDTH = 12;
+
+/** Returns the label of a row, padded to the column of its text. */
+export const paddedLabel = ({ label }: Row): string => label.padEnd(LABEL_WIDTH);
+
+/** Says what the rows could not look at. */
+export const describeRowGaps = (run: Run): readonly Message[] => describeGaps(affectedBy(run)?.gaps ?? []);

@@ -1,0 +1,81 @@
+import { hostRef, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
+import { startsAtBoot } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { dockerUpgradeWarning } from '../../host/startup/docker-update.ts';
+import { type CheckContext, passesIf } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { captureBootId, hasRebooted, isRebooted, stoppedBeforeReboot } from '../checks/service/service.ts';
+import { savedDockerUpdateNotice } from '../checks/service/start.ts';
+import { changeState, hostState, type SavedState } from '../saved-state.ts';
+import { commandOf, isAlreadyDone, type Step, step, waitUpTo } from './step.ts';
+import { nothingToUndo } from './undo.ts';
+
+// The work that a person does on a host between the stop and the start of its weave.
+
+type Work = { readonly stepId: string; readonly id: HostAddress; readonly mustReboot: boolean };
+
+/** How long systemd gets to start weave after a reboot. SSH answers well before that. */
+const BOOT_TIME: Millis = 90_000;
+
+/** Whether a rebooted host has our lock again, and its weave is back or won't come by itself. */
+function hasFinishedBooting(context: CheckContext, id: HostAddress, start: Step): boolean {
+  const { unit } = lookUpHost(context, id);
+  if (unit === null || context.unlocked?.has(id)) return false;
+  return !startsAtBoot(unit.enabled) || unit.active === 'failed' || isAlreadyDone(start, context);
+}
+
+function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedState): Step {
+  const caution =
+    savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
+  // A reviewed plan holds only while this text is the same.
+  const alternatives = mustReboot ? '' : ', or do other work there. To restart only weave, skip this step';
+  const instruction = msg`Reboot ${hostRef(id)} now${alternatives}.`;
+  return step({
+    id: stepId,
+    title: msg`${mustReboot ? 'Reboot' : 'Patch or reboot'} ${hostRef(id)}`,
+    label: 'the reboot has begun',
+    why: 'Weave is stopped there. The other peers keep running.',
+    on: id,
+    optional: 'no reboot is needed',
+    autoSkipReason: (saved) => {
+      if (!hostState.read(saved, id).wasStopped) return null;
+      return msg`weave was stopped on ${hostRef(id)}: it is only started`;
+    },
+    preconditions: [stoppedBeforeReboot(id)],
+    action: {
+      kind: 'human',
+      instruction: caution === null ? instruction : msg`${instruction} ${caution}`,
+      when: 'the reboot has begun: wait for it',
+      maintenance: { mustReboot, caution },
+    },
+    postconditions: [hasRebooted(id)],
+    wait: waitUpTo(Number.POSITIVE_INFINITY, {
+      stableFor: BOOT_TIME,
+      whenFinal: { isFinal: (context) => hasFinishedBooting(context, id, start), stableFor: 0 },
+    }),
+    undo: nothingToUndo(),
+  });
+}
+
+/** Lets a reboot prove a stop, since a quick person may reboot before the stop is verified. */
+function endingAtReboot(stop: Step, id: HostAddress): Step {
+  const action = commandOf(stop);
+  if (action === undefined) return stop;
+  return {
+    ...stop,
+    action: { ...action, saveBefore: (context) => captureBootId(context, id) },
+    saveState: (context) => (isRebooted(context, id) ? {} : captureBootId(context, id)),
+    postconditions: stop.postconditions.map((check) =>
+      passesIf((context) => isRebooted(context, id), check, hasRebooted(id).title),
+    ),
+  };
+}
+
+/** Puts the work on a host between its stop and its start. */
+export const maintenanceSteps = (stop: Step, work: Work, start: Step, saved: SavedState): readonly Step[] => [
+  // A change that demands a reboot may demand another in its rollback, which the first must not prove.
+  work.mustReboot ? stop : endingAtReboot(stop, work.id),
+  workStep(work, start, saved),
+  start,
+];

@@ -1,0 +1,38 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { reviveContainers } from '../../../source/remote/revive.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const peer = { ...inventoryPeer(), weave: 'weave' };
+
+it('runs exactly the commands that it shows, also after one has failed', () => {
+  const host = stubHost({
+    systemctl: ':',
+    docker: 'echo docker "$@"; [ "$2" != bad ]',
+    weave: 'echo weave "$@"',
+  });
+  onTestFinished(host.remove);
+  const command = reviveContainers(peer, [
+    { verb: 'start', name: 'bad' },
+    { verb: 'attach', name: 'db', addresses: ['10.2.0.1/24', '10.3.0.1/24'] },
+    { verb: 'attach', name: 'app' },
+    { verb: 'connect', name: 'cache' },
+    { verb: 'restart', name: 'web' },
+  ]);
+  const lines = [
+    'docker start bad',
+    'weave attach 10.2.0.1/24 10.3.0.1/24 db',
+    'weave attach app',
+    'docker network connect weave cache',
+    'docker restart web',
+  ];
+  expect(command.says).toBe(lines.join('; '));
+  expect(host.run(command)).toMatchObject({ status: 1, stdout: `${lines.join('\n')}\n` });
+});
+
+it.each([
+  ['a name', { name: '--all' }],
+  ['an address', { name: 'db', addresses: ['--rewrite-hosts'] }],
+])('refuses %s that is an option', (_, action) => {
+  expect(() => reviveContainers(peer, [{ verb: 'attach', ...action }])).toThrow(RangeError);
+});
