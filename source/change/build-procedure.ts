@@ -177,7 +177,11 @@ function withSharedSteps(
       spec.members === 'new' ? restored : withHookSteps(restored, saved, hooked, testedHosts.joining);
     const inJobs = withJobs(withHooks, runId);
     const tested = withTrafficTests(withWayInChecks(inJobs, hosts), testedHosts);
-    return withReadyChecks(withApplicationChecks(withRevival(tested, saved, hosts), saved, hosts, change), saved, hooked);
+    return withReadyChecks(
+      withApplicationChecks(withRevival(tested, saved, hosts), saved, hosts, change),
+      saved,
+      hooked,
+    );
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));

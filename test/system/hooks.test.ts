@@ -8,6 +8,8 @@ import { currentOutages } from '../../source/change/outages/run-outages.ts';
 import { planContent } from '../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../source/change/review/plan-differences.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
+import { runWorkload } from '../../source/demo/workload.ts';
+import { rebootContainers } from '../../source/demo/world/containers.ts';
 import { HOOK_NAMES, hookPath } from '../../source/host/hooks.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
 import { hookState, installHook } from '../simulation/world/hook-scripts.ts';
@@ -166,6 +168,21 @@ describe('in simulated time', () => {
     await confirm(change, 'stop');
     await confirm(change, 'work');
     await site.demo.faults.run('reboot h2');
+    expect([(await drive(change, careless)).how, calls('h2')]).toEqual(['finished', TURN]);
+  });
+
+  it('runs after-start only when the containers are back that a restart of Docker has left behind', async () => {
+    const { site, calls } = await open();
+    const { world, host } = site.demo.testbed.machine('h2');
+    runWorkload(world, host, 3);
+    const change = await start('restart-peer', h2, { maintenance: true });
+    await confirm(change, 'stop');
+    await asked(change, 'work');
+    rebootContainers(host);
+    change.send({ kind: 'work-done' });
+    await confirm(change, 'start');
+    await asked(change, `containers:${h2}`);
+    expect(calls('h2')).not.toContain('after-start');
     expect([(await drive(change, careless)).how, calls('h2')]).toEqual(['finished', TURN]);
   });
 

@@ -8,7 +8,9 @@ import { lockHeldOn } from '../checks/service/service.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import {
+  alsoReading,
   alsoSaving,
+  commandOf,
   maintenanceOf,
   requireHost,
   type Step,
@@ -102,21 +104,34 @@ function reviveStep(host: HostConfig): Step {
   });
 }
 
-/** Adds that step before the traffic test of each host on which a person has worked. */
+/** Keeps after-start out of the job of a start while containers are missing, since it puts the host back into service. */
+function heldBack(hook: Step): Step {
+  const action = commandOf(hook);
+  if (action === undefined) return hook;
+  const inJob: typeof action.inJob = (id, context) =>
+    revivalOf(context, id).length > 0 ? null : (action.inJob?.(id, context) ?? null);
+  return { ...hook, action: { ...action, inJob } };
+}
+
+/** Adds that step on each host where a person has worked: before its hook after-start, or else before its traffic test. */
 export function withRevival(
   steps: readonly Step[],
   saved: SavedState,
   hosts: readonly HostConfig[],
 ): readonly Step[] {
   const maintained = steps.flatMap((one) => maintenanceOf(one)?.host ?? []);
+  const followers = maintained.map((id) =>
+    steps.find((one) => (one.isAfterStart && one.on === id) || trafficOf(one)?.only === id),
+  );
   return steps.flatMap((one) => {
     const id = one.on ?? trafficOf(one)?.only;
     if (id === undefined || !maintained.includes(id)) return one;
-    if (trafficOf(one))
-      return state.read(saved, id).hasStep ? [reviveStep(requireHost(hosts, id)), one] : one;
+    if (followers.includes(one))
+      return [...(state.read(saved, id).hasStep ? [reviveStep(requireHost(hosts, id))] : []), heldBack(one)];
     const hadContainers = isInTurn(saved, id) && savedBaseline(saved, id)?.applications.some(isContainer);
-    return startsWeave(one) && hadContainers
-      ? alsoSaving(one, () => state.write({ hasStep: true }, id))
-      : one;
+    if (!startsWeave(one) || !hadContainers) return one;
+    return alsoSaving(alsoReading(one, readsOn([id], 'applications')), () =>
+      state.write({ hasStep: true }, id),
+    );
   });
 }

@@ -1,4 +1,3 @@
-import { plannedHosts } from '../hooks/state.ts';
 import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { isUp } from '../../host/applications/units.ts';
@@ -16,6 +15,7 @@ import {
 } from '../checks/check.ts';
 import { checkFactsOfEach, isWeaveStopped } from '../checks/host-lookup.ts';
 import { isRebooted, lockHeldOnAll } from '../checks/service/service.ts';
+import { plannedHosts } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
 import { hostAddresses, requireHost, type Step, step } from '../steps/step.ts';

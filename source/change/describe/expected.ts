@@ -1,11 +1,9 @@
-import { groupsBy } from '../../base/majority.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { affectedBy } from '../affected/affected.ts';
 import { summarizeAffected } from '../affected/describe.ts';
 import { describeApplications, forecastApplications } from '../applications/forecast.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { Run } from '../engine/run.ts';
-import { buildTasks } from '../engine/tasks.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses } from '../steps/step.ts';

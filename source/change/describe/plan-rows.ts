@@ -1,4 +1,3 @@
-import { listPlannedHooks } from '../hooks/describe.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
@@ -9,6 +8,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { describeContainers } from '../checks/network/containers.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
+import { listPlannedHooks } from '../hooks/describe.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses, maintenanceOf } from '../steps/step.ts';
 import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages } from './risks.ts';
@@ -51,7 +51,15 @@ const applications: Subject = ({ procedure: { steps, initialState, hosts } }, co
 
 const hooks: Subject = ({ procedure: { steps, initialState } }, context) => {
   const list = listPlannedHooks(steps(initialState), context);
-  return list === null ? [] : [{ label: 'Hooks', text: () => list, explanation: "These are your site's own programs, and run as root." }];
+  return list === null
+    ? []
+    : [
+        {
+          label: 'Hooks',
+          text: () => list,
+          explanation: "These are your site's own programs, and run as root.",
+        },
+      ];
 };
 
 const observers: Subject = ({ procedure: { steps, initialState, leftOutObservers = [] } }) =>
