@@ -51,7 +51,7 @@ function actionsFor(
   const isLeft = isRunning(current)
     ? !current.link && staysDetached
     : ['exited', 'created'].includes(current.status);
-  return (isLeft && containerActions(context, host, current, attachment, false)) || [];
+  return isLeft ? containerActions(context, host, current, attachment, false) : [];
 }
 
 /** Old addresses are claimed before weave gives out new ones. Any other container may need the network of these. */

@@ -1,6 +1,6 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { ApplicationFacts } from '../../host/applications/application-facts.ts';
-import { findDependents } from '../../host/applications/dependents.ts';
+import { findDependents, isFinishedWork } from '../../host/applications/dependents.ts';
 import { findStarters, type Starter } from '../../host/applications/starters.ts';
 import { isUp } from '../../host/applications/units.ts';
 import { whyUnknown } from '../../host/facts/fact-gaps.ts';

@@ -174,7 +174,10 @@ const lossByReboot: ContainerRisk = (context, hosts) =>
 
 const lossByReset: ContainerRisk = (context, hosts) => {
   const loss = describeLoss(context, hosts);
-  return loss && msg`When weave is reset, ${loss}. ${describeWhenToMove(context, hosts)}${describeUnstartable(context, hosts)}`;
+  return (
+    loss &&
+    msg`When weave is reset, ${loss}. ${describeWhenToMove(context, hosts)}${describeUnstartable(context, hosts)}`
+  );
 };
 
 /**
