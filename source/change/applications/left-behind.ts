@@ -97,6 +97,8 @@ function reviveStep(host: HostConfig): Step {
     on: id,
     optional: 'they stay as they are',
     preconditions: [lockHeldOn(id)],
+    // A second `weave attach` after one by hand would give the container two addresses.
+    rechecksAfterAnswer: true,
     action: commandAction(command, { isRare: true }),
     postconditions: [noneIsLeftBehind(id)],
     wait: waitUpTo(30_000),

@@ -74,8 +74,8 @@ export const asByHand: Incident = {
     };
     expectMentions(
       await ask(site, 'plan restart h2', 0),
-      /starts them again: apps.target bound@.*part.service/,
-      /proxy.*till.service/,
+      /Restarts (?=.*apps.target)(?=.*bound@).*part.service/,
+      /Disconnects .*till.service/,
     );
     expectMentions(
       await ask(site, 'plan remove h2', 0),
