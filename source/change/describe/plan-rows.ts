@@ -28,9 +28,7 @@ const outages: Subject = (run, context) =>
     const { total } = describeContainers(context, hosts);
     const isKnown = areContainersKnown(context, hosts);
     if (isKnown && total === 0)
-      return lasts === 'for-good'
-        ? []
-        : { label: 'Outage', text: () => `weave is down ${time}; no container uses it` };
+      return lasts === 'for-good' ? [] : { label: 'Outage', text: () => `${time}; no container uses weave` };
     const names = containerNames(context, hosts);
     const who = (most: number): Message =>
       isKnown ? listOrCount(names, most, 'container', total) : msg`the containers on ${listHosts(hosts)}`;

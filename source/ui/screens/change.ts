@@ -151,16 +151,16 @@ function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly 
 /** The actions whose label on the key bar says enough. */
 const obviousActions = ['ticket', 'cancel', 'copy', 'close', 'pause', 'check'];
 
-/** Returns a panel without its obvious keys, and then without its blank lines, if that spares the scrolling. */
+/** Returns a panel without its obvious keys, and then without its last blank lines, if that spares the scrolling. */
 function fitPanel(context: ScreenContext, panel: Panel, room: number): Panel {
   const actions = panel.actions.map((offer) =>
     obviousActions.includes(offer.action) ? { ...offer, does: '' } : offer,
   );
-  const forms = [
-    panel,
-    { ...panel, actions },
-    { ...panel, actions, lines: panel.lines.filter(({ text }) => text !== '') },
-  ];
+  const blanks = panel.lines.flatMap(({ text }, at) => (text === '' ? at : []));
+  const tighter = blanks
+    .toReversed()
+    .map((from) => panel.lines.filter(({ text }, at) => text !== '' || at < from));
+  const forms = [panel, ...[panel.lines, ...tighter].map((lines) => ({ ...panel, actions, lines }))];
   return forms.find((form) => paneHeight(changePane(context, form, null)) <= room) ?? panel;
 }
 

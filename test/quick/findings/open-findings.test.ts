@@ -31,7 +31,7 @@ it.each<[string, typeof hung, ChangeKind, string, readonly string[]]>([
   );
 });
 
-it('stands beside the passed checks, on the screen and in print, and asks nothing', () => {
+it('stands first, on the screen and in print, and asks nothing', () => {
   const openFindings = ['Critical now: h2 is cut off.'];
   const plan = playChange(procedureFor('add-peer', host('h6')), { plan: true });
   plan.pass(3);
@@ -40,5 +40,5 @@ it('stands beside the passed checks, on the screen and in print, and asks nothin
   const printed = planPage(changeOf('restart-peer', five, 'h1'), healthy(), { openFindings });
   expect(kind).toBe('plan');
   for (const page of [lines.map(({ text }) => text), printed])
-    expect(page.join('\n')).toMatch(/^✖ Critical now: h2 is cut off\.\n(?:·.*\n)*✔ \d+/m);
+    expect(page.join('\n')).toMatch(/^.*\?\n\n✖ Critical now: h2 is cut off\.\n/);
 });

@@ -22,6 +22,7 @@ import {
   mandatory,
   mandatoryCheck,
   predictable,
+  unchecked,
   warn,
   withCommands,
 } from '../check.ts';
@@ -269,6 +270,10 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
   checkOn([id], 'down', msg`Weave is stopped on ${hostRef(id)}`, (context) => {
     if (lookUpHost(context, id).facts === null || isWeaveStopped(context, id)) return null;
     if (isRebooted(context, id)) return null;
+    // Docker doesn't answer while a person restarts or upgrades it.
+    const { report, container } = lookUpHost(context, id);
+    if (report === null && container === null)
+      return unchecked(msg`Weave doesn't answer on ${hostRef(id)}, and Docker can't be asked now.`);
     return warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`);
   });
 

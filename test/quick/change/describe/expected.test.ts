@@ -28,7 +28,7 @@ describe('a plan says the outage once, and without a warning', () => {
       'a restart of a host without containers',
       changeOf('restart-peer', five, 'h1'),
       'Weave is down for about 10 s. No container uses it.',
-      'weave is down for about 10 s; no container uses it',
+      'for about 10 s; no container uses weave',
     ],
     [
       'a maintenance',

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
+import { UNREPORTED } from '../../../../source/host/facts/known.ts';
 import { readHostCommand } from '../../../../source/remote/read-host.ts';
 import { container as attached, containersOf, trafficTestOf } from '../../../support/cluster/containers.ts';
 import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
@@ -252,6 +253,10 @@ describe('a stopped peer', () => {
     expect(issues(one, 'start', wiped)).toBe('block ring-kept');
     expect(issues(one, 'start', stopped({ unlocked: new Map([[id, 'it is gone']]) }))).toBe('block locked !');
     expect(issues(one, 'work', healthy(), boot)).toBe('warn down');
+  });
+
+  it('does not take a Docker that is restarting for a running weave', () => {
+    expect(issues(one, 'work', stopped(h2({ container: UNREPORTED })), boot)).not.toContain('warn');
   });
 });
 
