@@ -2,6 +2,7 @@ import { commandLines, hostRef, type Message, msg } from '../../base/text/messag
 import { hookPath } from '../../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { debtFile } from '../../remote/hooks.ts';
+import { quote } from '../../remote/quote.ts';
 import { typedPath } from '../../remote/typed-line.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { Run } from '../engine/run.ts';
@@ -36,7 +37,9 @@ export function describeDebt(context: CheckContext, host: HostConfig): Message {
   const when = isWatched
     ? 'The host runs the hook by itself once the console that drained it has left.'
     : 'The next change that starts weave there runs the hook.';
-  const command = `${hookPath('after-start')} && rm -f ${typedPath(host, debtFile(host))}`;
+  // A file that serves under several names would do nothing without its variables.
+  const variables = `WEAVE_CONSOLE_HOOK=after-start WEAVE_CONSOLE_HOST=${quote(host.address)}`;
+  const command = `env ${variables} ${hookPath('after-start')} && rm -f ${typedPath(host, debtFile(host))}`;
   return msg`${owes} ${when} Or, while weave runs, run there:${commandLines([command])}`;
 }
 
