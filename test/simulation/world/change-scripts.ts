@@ -5,6 +5,7 @@ import { runningWeaver } from '../../../source/demo/world/host.ts';
 import type { REASONS } from '../../../source/host/reasons.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { restoreUnits } from './application-scripts.ts';
+import { findDockerContainer } from './docker.ts';
 import { modeOf, rewrite } from './files.ts';
 import { hookScripts } from './hook-scripts.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
@@ -110,7 +111,11 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     let code = 0;
     for (let at = 4; at < args.length; at += 3) {
       const [verb = '', name = ''] = args.slice(at);
-      if ((await call(machine, verb === 'attach' ? 'weave' : 'docker', verb, name)).code !== 0) code = 1;
+      const program = verb === 'attach' ? 'weave' : 'docker';
+      const id = machine.host.containers.find((one) => one.name === name)?.id ?? '';
+      const modelled = verb.endsWith('start') && findDockerContainer(machine, id);
+      if (modelled) modelled.start();
+      else if ((await call(machine, program, verb, name)).code !== 0) code = 1;
     }
     return result(code);
   },
