@@ -217,7 +217,11 @@ describe('in simulated time', () => {
     };
     const reviewed = await plan();
     install('h3', 'ready', 'exit 0');
-    expect(planDifferences(reviewed, await plan())).toEqual([`The hook ready was edited: h3 (${h3})`]);
+    expect(planDifferences(reviewed, await plan())).toEqual([
+      `The hook ready was edited: h3 (${h3})`,
+      expect.stringMatching(/planned: checksum \w+$/),
+      expect.stringMatching(/now: +checksum \w+$/),
+    ]);
     expect(calls('h2')).toBe('');
   });
 

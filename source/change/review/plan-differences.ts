@@ -98,8 +98,10 @@ function fileDifferences(on: string, before: Host['files'], now: Host['files']):
 
 const hookDifferences = (on: string, before: Host['hooks'] = [], now: Host['hooks'] = []) =>
   pairByKey(before, now, ({ name }) => name).flatMap(({ key, planned, current }): readonly Difference[] => {
-    if (!planned || !current) return [{ what: `The hook ${key} is ${current ? 'new' : 'gone'}`, on }];
-    return planned.checksum === current.checksum ? [] : [{ what: `The hook ${key} was edited`, on }];
+    const describe = (hook: typeof planned) => [hook ? `checksum ${hook.checksum}` : 'none'];
+    const fate = planned ? 'was edited' : 'is new';
+    const what = `The hook ${key} ${current ? fate : 'is gone'}`;
+    return compareLines({ what, on }, describe(planned), describe(current));
   });
 
 const hostDifferences = (on: string, before?: Host, now?: Host): readonly Difference[] => {
