@@ -34,8 +34,6 @@ export const loggedDowntime = z
     host: z.string(),
     /** The unit or container. */
     name: z.string(),
-    /** The unit that runs the container. */
-    unit: z.string().optional(),
     /** The time from the stop of weave until it ran, or was healthy, again. Null until that is seen. */
     seconds: z.number().nullable(),
     /** Set if Docker no longer had the first health check that passed. */
@@ -57,6 +55,8 @@ export const loggedAddressChange = z
     clients: z
       .array(z.object({ address: z.string(), host: z.string().nullable(), container: z.string().nullable() }))
       .readonly(),
+    /** The unit that runs the container. */
+    unit: z.string().optional(),
   })
   .readonly();
 
