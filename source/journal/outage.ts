@@ -38,6 +38,8 @@ export const loggedDowntime = z
     seconds: z.number().nullable(),
     /** Set if Docker no longer had the first health check that passed. */
     isUpperBound: z.boolean().optional(),
+    /** The unit that runs the container. */
+    unit: z.string().optional(),
   })
   .readonly();
 
@@ -55,8 +57,6 @@ export const loggedAddressChange = z
     clients: z
       .array(z.object({ address: z.string(), host: z.string().nullable(), container: z.string().nullable() }))
       .readonly(),
-    /** The unit that runs the container. */
-    unit: z.string().optional(),
   })
   .readonly();
 
