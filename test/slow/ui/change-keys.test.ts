@@ -239,7 +239,7 @@ describe('a confirmation', () => {
   it('of a question that is longer than the screen waits until its end was shown', () =>
     withConsole(async (at) => {
       await toGroup(at);
-      at.screen.resize(100, 13);
+      at.screen.resize(100, 11);
       await at.sees('read to the end to decide');
       await at.screen.press('y');
       await at.sees('Read to the end first');
