@@ -90,10 +90,18 @@ function judgeRunning(before: ListedContainer, { container, baseline, workload }
   return isChecked ? judgeHealth(container, baseline, workload.now) : steadiness;
 }
 
+/** Such a crash is better evidence that a container needs weave than its network is. */
+const hasCrashedAtRestart = (left: SeenContainer | undefined, { baseline }: HostPair): boolean =>
+  baseline.stop === 'job' &&
+  left !== undefined &&
+  left.exit.at >= baseline.stoppedAt &&
+  !ORDERLY_EXITS.includes(left.exit.code);
+
 /** Whether a container that no longer runs has done its work, or never depended on weave. */
 function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
   const { role, hasCheck } = before;
-  if (role === 'job' || isBystander(before)) return true;
+  if (role === 'job') return true;
+  if (isBystander(before)) return !hasCrashedAtRestart(left, host);
   if (role === 'service' || isOwed(before) || (left && hasPassedCheck(left))) return false;
   const { stop, backAt } = host.baseline;
   const { code = 0, at = 0 } = left?.exit ?? host.workload.exits.get(before.id) ?? {};

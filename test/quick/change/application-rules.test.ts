@@ -250,6 +250,13 @@ describe('after the start', () => {
       '',
     ],
     [
+      'but not by a crash at the restart',
+      db(),
+      db({ status: 'exited 1', ended: 3 }),
+      offWeave,
+      'block: The container db on h2 is not running (exit code 1). Run on h2: docker start db',
+    ],
+    [
       'a new container with the service label is a replacement',
       [weave(), api('v1')],
       [weave(), api('v2', { started: 8 })],
