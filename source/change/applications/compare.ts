@@ -170,10 +170,12 @@ function compareNewcomers(
   id: HostAddress,
   host: HostPair,
   known: ReadonlySet<SeenContainer>,
+  amongPeers: (one: ListedContainer, host: HostPair) => ListedContainer,
 ): readonly Comparison[] {
   const listed = listApplications(host.workload).filter(isContainer);
   return runningContainers(host.workload).flatMap((container) => {
-    const application = known.has(container) ? undefined : listed.find((one) => one.id === container.id);
+    const found = known.has(container) ? undefined : listed.find((one) => one.id === container.id);
+    const application = found && amongPeers(found, host);
     if (!application?.hasCheck || (application.role !== 'service' && container.isAutoRemoved)) return [];
     if (application.mark === 'broken' && host.baseline.stop === 'elsewhere') return [];
     const verdict = judgeRunning(application, { ...host, container });
@@ -198,7 +200,10 @@ function compare(hosts: ReadonlyMap<HostAddress, HostPair>): ReadonlyMap<HostAdd
       return verdict ? { host: id, application: before, current: successor?.container, verdict } : [];
     });
   return new Map(
-    [...hosts].map(([id, host]) => [id, [...compareHost(id, host), ...compareNewcomers(id, host, known)]]),
+    [...hosts].map(([id, host]) => [
+      id,
+      [...compareHost(id, host), ...compareNewcomers(id, host, known, amongPeers)],
+    ]),
   );
 }
 
