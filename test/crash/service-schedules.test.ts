@@ -20,6 +20,11 @@ const schedules = {
     'majority:check',
     `${ALL}; seen:stop#3+0.5s hang-replica kv h1 900s`,
   ],
+  'has --rm, and was just started again': [
+    817,
+    'majority:check:rm:host:compose:slow:relapses',
+    '100s restart-all anna; 90s crash-replica kv h1 40s',
+  ],
   'is out already': [3, 'majority:check', '1s hang-replica kv h1 900s; 20s remove anna h2'],
 };
 

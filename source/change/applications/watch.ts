@@ -89,18 +89,23 @@ function guarding(stop: Step, site: Site): Step {
   if (hosts.length === 0) return stop;
   const own = stepHosts(stop);
   const guard = stopGuard(own, hosts);
-  const hostsIn = (context: CheckContext) =>
-    hosts.filter((id) => {
-      const backAt = savedBaseline(context.saved, id)?.backAt;
-      if (backAt === null || !hasList(context, id)) return false;
-      // The first restart may be the very cure for the host's own applications.
-      return (
-        backAt !== NEVER_STOPPED || (!own.includes(id) && own.some((one) => hasAnythingAtStake(context, one)))
-      );
-    });
-  const watch = { ...site, hostsIn };
+  // A deletion leaves the list at this stop, so it is asked about even if only a later stop has anything at stake.
+  const listed = (context: CheckContext) =>
+    hosts.filter((id) => savedBaseline(context.saved, id)?.backAt !== null && hasList(context, id));
+  // The first restart may be the very cure for the host's own applications.
+  const awaited = (context: CheckContext) =>
+    listed(context).filter(
+      (id) =>
+        savedBaseline(context.saved, id)?.backAt !== NEVER_STOPPED ||
+        (!own.includes(id) && own.some((one) => hasAnythingAtStake(context, one))),
+    );
   // A restart of several at once is no turn, and may be the rollback for an application that has failed.
-  const waits = startsWeave(stop) ? [] : [applicationsAreBack(saved, watch), nothingIsGone(watch)];
+  const waits = startsWeave(stop)
+    ? []
+    : [
+        applicationsAreBack(saved, { ...site, hostsIn: awaited }),
+        nothingIsGone({ ...site, hostsIn: listed }),
+      ];
   return {
     ...savingBefore(stop, guard.accept),
     preconditions: [...stop.preconditions, ...waits, guard.check],

@@ -126,6 +126,12 @@ describe('the stop itself', () => {
     return objections(restart, 'stop', withH1(readings.at(-1) ?? []), saved);
   }
 
+  it('asks about a deletion even on a peer without containers, since the next stop would not know of it', () => {
+    const empty = contextAt(0, [weave()]);
+    const saved = plannedState(restart, withH1([well], empty));
+    expect(objections(restart, 'stop', withH1([], empty), saved)).toMatch(/^warn: store1 on h1 was deleted/);
+  });
+
   it.each<[string, readonly Lines[], RegExp]>([
     ["doesn't ask about what was accepted", [[sick], [sick]], /^$/],
     ['nor if that fails in another way', [[sick], [member('store1', STOP)]], /^$/],
