@@ -24,6 +24,7 @@ import { containerActions } from './advice.ts';
 import { isContainer, isInTurn, savedBaseline } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
 import { isAbsence } from './health.ts';
+import { isListOnHost } from './host-lists.ts';
 import { isRunning, workloadOn } from './workload.ts';
 
 // The step that starts or attaches the containers which a reboot, or a restart of Docker, has left behind.
@@ -130,7 +131,10 @@ export function withRevival(
     if (id === undefined || !maintained.includes(id)) return one;
     if (followers.includes(one))
       return [...(state.read(saved, id).hasStep ? [reviveStep(requireHost(hosts, id))] : []), heldBack(one)];
-    const hadContainers = isInTurn(saved, id) && savedBaseline(saved, id)?.applications.some(isContainer);
+    // A resumed change may have yet to read the host's list.
+    const hadContainers =
+      isInTurn(saved, id) &&
+      (isListOnHost(saved, id) || savedBaseline(saved, id)?.applications.some(isContainer));
     if (!startsWeave(one) || !hadContainers) return one;
     return alsoSaving(alsoReading(one, readsOn([id], 'applications')), () =>
       state.write({ hasStep: true }, id),
