@@ -8,8 +8,8 @@ import {
   msg,
   partsOf,
 } from '../base/text/message.ts';
-import type { CheckRecord } from '../change/checks/check.ts';
-import { checkName } from '../change/checks/check.ts';
+import type { CheckRecord } from '../change/checks/result.ts';
+import { checkName } from '../change/checks/result.ts';
 import type { Procedure } from '../change/procedure.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { findProcedure, procedures } from '../change/procedures/index.ts';

@@ -1,4 +1,4 @@
-import { resultKey } from '../../source/change/checks/check.ts';
+import { resultKey } from '../../source/change/checks/result.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { hostsInTheWay } from '../../source/change/engine/absence.ts';
 import { stepsSkippedTogether } from '../../source/change/engine/step-groups.ts';

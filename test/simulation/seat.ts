@@ -3,8 +3,8 @@ import {
   type AwaitedApplication,
   type CheckRecord,
   partsOfResult,
-  runChecks,
-} from '../../source/change/checks/check.ts';
+} from '../../source/change/checks/result.ts';
+import { runChecks } from '../../source/change/checks/run-checks.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { outagesOf } from '../../source/change/describe/risks.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';

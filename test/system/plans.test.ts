@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
-import { allPass, type CheckContext, runChecks } from '../../source/change/checks/check.ts';
+import type { CheckContext } from '../../source/change/checks/check.ts';
+import { allPass } from '../../source/change/checks/result.ts';
+import { runChecks } from '../../source/change/checks/run-checks.ts';
 import { isPlanBlocked } from '../../source/change/describe/plan.ts';
-import { runPreconditions, stepCommand } from '../../source/change/engine/evaluate-step.ts';
 import { plannedState } from '../../source/change/engine/open-run.ts';
+import { runPreconditions, stepCommand } from '../../source/change/engine/preconditions.ts';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { type Step, stepDiff, stepHosts } from '../../source/change/steps/step.ts';

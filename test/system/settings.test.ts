@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hostRef, msg } from '../../source/base/text/message.ts';
-import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../source/change/engine/preconditions.ts';
 import type { Arguments } from '../../source/change/params.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';

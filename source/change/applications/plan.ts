@@ -9,19 +9,11 @@ import type { GapSubject } from '../../host/facts/subjects.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitsFile } from '../../remote/restore.ts';
 import { typedPath } from '../../remote/typed-line.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkOn,
-  mergeIssues,
-  readsOn,
-  uncheckedFor,
-  warn,
-  withCommands,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check.ts';
 import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
+import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
+import { type CheckIssue, warn, withCommands } from '../checks/result.ts';
 import { commandOf, hostAddresses, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
 import { DISABLE_STEP_ID } from '../steps/unit.ts';
 import { restartedHosts } from './additions/at-risk.ts';

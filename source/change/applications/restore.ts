@@ -5,15 +5,10 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isContainerId } from '../../host/unattached-containers.ts';
 import type { Command } from '../../remote/command.ts';
 import { restoreApplications } from '../../remote/restore.ts';
-import {
-  type Check,
-  type CheckContext,
-  checkOn,
-  inconclusive,
-  mergeIssues,
-  readsOn,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check.ts';
 import { checkFactsOfEach, isWeaveStopped } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
+import { inconclusive } from '../checks/result.ts';
 import { isRebooted, lockHeldOnAll } from '../checks/service/service.ts';
 import { plannedHosts } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';

@@ -1,20 +1,17 @@
 import { listNames, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { type Check, type CheckContext, check, checkOn } from '../checks/check.ts';
+import { checkHostFacts } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
 import {
   type AwaitedApplication,
   block,
-  type Check,
-  type CheckContext,
   type CheckIssue,
-  check,
-  checkOn,
   inconclusive,
-  mergeIssues,
   warn,
   withCommands,
-} from '../checks/check.ts';
-import { checkHostFacts } from '../checks/host-lookup.ts';
+} from '../checks/result.ts';
 import type { SavedState } from '../saved-state.ts';
 import { expectedUnits, isContainer, savedBaseline } from './baseline.ts';
 import { isWaived, saveDecision } from './decisions.ts';

@@ -16,15 +16,9 @@ import { createHost, type Host, type HostState } from '../../host/host-state.ts'
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
-import {
-  type CheckContext,
-  type CheckIssue,
-  checkFactory,
-  inconclusive,
-  mergeIssues,
-  missingHosts,
-  unreadResult,
-} from './check.ts';
+import { type CheckContext, checkFactory } from './check.ts';
+import { mergeIssues } from './merge-results.ts';
+import { type CheckIssue, inconclusive, missingHosts, unreadResult } from './result.ts';
 
 // Checks know a host from two sources: its facts, and weave's report.
 

@@ -6,22 +6,7 @@ import { gapsInFacts } from '../../host/gaps.ts';
 import { type HostFacts, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { explainShellError, LIMITED_SUDO } from '../../remote/shell-errors.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  mergeIssues,
-  missingHosts,
-  onlyInPlan,
-  uncheckedFor,
-  unreadResult,
-  warn,
-  warnOfAbsence,
-} from './check.ts';
+import { type Check, type CheckContext, check, checkOn, onlyInPlan } from './check.ts';
 import {
   checkHostFacts,
   lookUpHost,
@@ -30,7 +15,17 @@ import {
   unreadableHostIssue,
   whyNotRead,
 } from './host-lookup.ts';
+import { mergeIssues, uncheckedFor } from './merge-results.ts';
 import { checkRule } from './reports.ts';
+import {
+  block,
+  type CheckIssue,
+  inconclusive,
+  missingHosts,
+  unreadResult,
+  warn,
+  warnOfAbsence,
+} from './result.ts';
 import { checkUnitFacts } from './service/service.ts';
 
 // Checks of the hosts themselves: SSH, root access, Docker, clocks, and what an earlier weave has left there.

@@ -5,19 +5,9 @@ import type { HostReport } from '../../cluster/ipam/owners.ts';
 import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerRef } from '../../weave/peer-report.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkFactory,
-  checkOn,
-  inconclusive,
-  missingHosts,
-  pass,
-  unreadResult,
-} from './check.ts';
+import { type Check, type CheckContext, checkFactory, checkOn } from './check.ts';
 import { findSilentPeers, lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
+import { block, type CheckIssue, inconclusive, missingHosts, pass, unreadResult } from './result.ts';
 
 /**
  * Returns an issue if weave doesn't answer on the host. `toResult` decides how severe it is, and `suffix` ends its

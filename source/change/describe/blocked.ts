@@ -1,8 +1,8 @@
 import { hasPart, hostRef, hostsIn, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import { type CheckRecord, resultTexts } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
+import { type CheckRecord, resultTexts } from '../checks/result.ts';
+import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';

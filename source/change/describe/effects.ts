@@ -2,7 +2,7 @@ import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
 import { allHostRefs, type Message, messageKey, msg, pathRef } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { stepCommand } from '../engine/evaluate-step.ts';
+import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/tasks.ts';
 import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';

@@ -1,7 +1,7 @@
 import { hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { formatLine, type Prose, render, renderLines } from '../../base/text/render.ts';
 import type { StyledText } from '../../cluster/describe/peer-status.ts';
-import type { CheckRecord } from '../checks/check.ts';
+import type { CheckRecord } from '../checks/result.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../engine/step-groups.ts';

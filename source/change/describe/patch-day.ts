@@ -1,6 +1,6 @@
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';

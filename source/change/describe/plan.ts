@@ -3,15 +3,12 @@ import { allHostRefs, type Message, msg, uniqueMessages } from '../../base/text/
 import { render } from '../../base/text/render.ts';
 import { fillLines, wrapMessage } from '../../base/text/wrap-message.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
-import {
-  type CheckContext,
-  type CheckRecord,
-  describeUncheckedResults,
-  isBlocking,
-} from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { describeUncheckedResults } from '../checks/merge-results.ts';
+import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { isLeftOut, remainingWork } from '../engine/absence.ts';
-import { runPreconditions } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
+import { runPreconditions } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, type Task, taskNumber, tasksToConfirm } from '../engine/tasks.ts';
 import type { Procedure } from '../procedure.ts';

@@ -1,12 +1,8 @@
 import { hostsIn, type Message, messageKey } from '../../base/text/message.ts';
-import {
-  type CheckContext,
-  type CheckRecord,
-  checkName,
-  mergeIssues,
-  partsOfResult,
-} from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
+import { type CheckRecord, checkName, partsOfResult } from '../checks/result.ts';
 
 // One fault often fails many checks: if Docker is down on a host, its images can't be checked either. This file reduces
 // the results of a step's checks to the causes, and gives each only once.

@@ -1,8 +1,8 @@
 import { formatClock, formatDuration, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import type { AwaitedApplication } from '../checks/check.ts';
-import { waivableResults } from '../engine/evaluate-step.ts';
+import type { AwaitedApplication } from '../checks/result.ts';
+import { waivableResults } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { type Step, stopsWeave } from '../steps/step.ts';

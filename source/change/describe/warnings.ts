@@ -1,7 +1,8 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { allHostRefs, hostsIn, msg } from '../../base/text/message.ts';
-import { type CheckRecord, describeUncheckedResults, resultKey, resultTexts } from '../checks/check.ts';
-import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
+import { describeUncheckedResults } from '../checks/merge-results.ts';
+import { type CheckRecord, resultKey, resultTexts } from '../checks/result.ts';
+import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { detailLines } from './effects.ts';
 import {

@@ -1,7 +1,8 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type CheckContext, hostsMissedBy } from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { acceptedAbsentPeers, lookUpHost, withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { hostsMissedBy } from '../checks/result.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { type Expected, isAlreadyDone, type Step, stepHosts, trafficOf } from '../steps/step.ts';
 import type { Run } from './run.ts';

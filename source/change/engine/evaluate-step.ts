@@ -1,52 +1,26 @@
-import { upperFirst } from '../../base/text/formatting.ts';
-import { allHostRefs, hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
-import { render } from '../../base/text/render.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import type { Confirmation } from '../../journal/entry.ts';
-import { entryParts } from '../../journal/parts.ts';
-import { type Command, isSameCommand, type Outcome, succeeded } from '../../remote/command.ts';
-import {
-  block,
-  type CheckContext,
-  type CheckRecord,
-  isBlocking,
-  needsNoAnswer,
-  resultKey,
-  runChecks,
-} from '../checks/check.ts';
-import { withOutagesOfStep } from '../outages/run-outages.ts';
+import { isSameCommand } from '../../remote/command.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { type CheckRecord, needsNoAnswer, resultKey } from '../checks/result.ts';
 import { restOfJob } from '../steps/job.ts';
-import {
-  commandOf,
-  isAlreadyDone,
-  receivingHosts,
-  runPostconditions,
-  type Step,
-  stepCommands,
-  stepHosts,
-} from '../steps/step.ts';
-import { isLeftOut, remainingWork } from './absence.ts';
+import { isAlreadyDone, runPostconditions, type Step, stepCommands } from '../steps/step.ts';
+import { isLeftOut } from './absence.ts';
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
-import { outcomeFromJob, withRestOfJob } from './job.ts';
+import { outcomeFromJob } from './job.ts';
 import { followReboot } from './maintenance.ts';
+import { isAccepted, runPreconditions, stepCommand, unresolvedChecks } from './preconditions.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
-import { completeStep, markStepVerified } from './run-steps.ts';
-import {
-  allSteps,
-  currentStep,
-  journalEffect,
-  type RunUpdate,
-  withEffects,
-  withPhase,
-} from './run-update.ts';
+import { markStepVerified } from './run-steps.ts';
+import { allSteps, type RunUpdate, withPhase } from './run-update.ts';
+import { leaveOutStep, skipStep } from './skip-step.ts';
+import { executeStep, startVerifyingJobStep } from './start-step.ts';
 import {
   areHostsReadSince,
   maxContextAge,
   maxReadingAge,
-  readHostsEffect,
   readIntervals,
   renewReadingsEffects,
   unreadGroupHosts,
@@ -54,105 +28,7 @@ import {
 import { confirmationWhileBlocked, waitingResults } from './waiting.ts';
 
 // Decides whether the current step of a change may start: see `evaluateStep`, at the end. A group is several steps that
-// the operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time. The
-// pre-check is a change's first step.
-
-/** Returns the key `STEP/CHECK` under which a run stores an accepted warning or an overridden check. */
-export const stepCheckKey = (step: Step, check: string): string => `${step.id}/${check}`;
-
-/** Returns the command that the step would send now. Null if it has none, or too little is known to build it. */
-export const stepCommand = (step: Step, context: CheckContext): Command<'changes'> | null =>
-  commandOf(step)?.command(context) ?? null;
-
-/**
- * Runs the preconditions of a step, plus its `retryChecks` if its command may have been `sent` before. If the command
- * can't be built, it adds a result that blocks the step and is `mandatory`, so that nobody can override it.
- */
-export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
-  const retryChecks = commandOf(step)?.retryChecks ?? [];
-  const checks = runChecks(
-    sent ? [...step.preconditions, ...retryChecks] : step.preconditions,
-    context,
-    step.on,
-  );
-  // The pre-check also shows the warnings of later steps, so that the operator can accept them in advance.
-  const laterWarnings = step.action.kind === 'check-only' && step.action.laterWarnings;
-  if (laterWarnings && !checks.some(isBlocking)) return [...checks, ...laterWarnings(context)];
-  const lacksCommand = step.action.kind === 'command' && stepCommand(step, context) === null;
-  if (!lacksCommand) return checks;
-  const because = msg`What is known of ${allHostRefs(stepHosts(step))} is not enough to build its command.`;
-  return [
-    ...checks,
-    { check: 'command', title: 'The command can be made', mandatory: true, level: 'unknown', because },
-  ];
-};
-
-/** Returns the key by which two warnings count as the same. */
-const warningKey = (warning: CheckRecord) => warning.key ?? resultKey(warning);
-
-/**
- * Whether the operator has accepted this warning, in this step or in the pre-check. A mandatory check guards what
- * can't be undone, so it warns again at its own step.
- */
-const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
-  const { check, about: fileContent, mandatory } = warning;
-  // A warning about a file's content is accepted once for all hosts that get this content.
-  if (fileContent !== undefined) return run.accepted.some((content) => content.same(fileContent));
-  const ownKey = stepCheckKey(step, check);
-  const [preCheck = step] = allSteps(run);
-  const sameCheckInPreCheck = stepCheckKey(preCheck, check);
-  // A warning of this step that was accepted in advance is stored as `PRE-CHECK/STEP/CHECK`.
-  const foreseenByPreCheck = stepCheckKey(preCheck, ownKey);
-  const keys = mandatory ? [ownKey] : [ownKey, sameCheckInPreCheck, foreseenByPreCheck];
-  return keys.some((key) => {
-    const accepted = run.acknowledged.get(key);
-    return accepted !== undefined && warningKey(accepted) === warningKey(warning);
-  });
-};
-
-/**
- * Whether the operator has overridden this result. An override also covers the same message in later steps, except in
- * check-only steps, where nobody would see it.
- */
-const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
-  [...run.overridden].some(([key, override]) => {
-    if (messageKey(override.because) !== messageKey(because)) return false;
-    if (step.action.kind === 'check-only') return key === stepCheckKey(step, check);
-    return key.endsWith(`/${check}`);
-  });
-
-/**
- * Returns the results that still keep the step from being confirmed: those that neither pass, nor are accepted or
- * overridden.
- */
-export const unresolvedChecks = (
-  run: Run,
-  step: Step,
-  checks: readonly CheckRecord[],
-): readonly CheckRecord[] =>
-  checks.filter((result) => {
-    if (needsNoAnswer(result)) return false;
-    if (!result.mandatory && isOverridden(run, step, result)) return false;
-    if (result.level === 'warn') return !isAccepted(run, step, result);
-    return true;
-  });
-
-/** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
-export const currentUnresolvedChecks = (run: Run): readonly CheckRecord[] => {
-  const step = currentStep(run);
-  const phase = run.phases[run.at];
-  return step !== undefined && phase?.phase === 'blocked' ? unresolvedChecks(run, step, phase.checks) : [];
-};
-
-/** Returns what a person may go on without: what the current step waits for, or what has made it fail. */
-export function waivableResults(run: Run): ReturnType<typeof waitingResults> {
-  const phase = run.phases[run.at];
-  if (phase?.phase !== 'failed') return waitingResults(currentUnresolvedChecks(run));
-  return (phase.waivable ?? []).map((awaited) => ({
-    ...block(msg`${upperFirst(awaited.name)} on ${hostRef(awaited.host)} has failed.`),
-    awaited,
-  }));
-}
+// the operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time.
 
 const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
   a.length === b.length &&
@@ -162,84 +38,6 @@ const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): b
       result.level === b[index]?.level &&
       resultKey(result) === resultKey(b[index]),
   );
-
-/** Logs the operator's `statement` that a manual step is done, and begins to verify it. */
-const startVerifyingManualStep = (
-  run: Run,
-  step: Step,
-  now: Millis,
-  statement: Message,
-  confirmed: Confirmation | undefined,
-): RunUpdate => {
-  const doneByHand = new Map(run.doneByHand).set(step.id, now);
-  const phase = { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null } as const;
-  const entry = journalEffect({ kind: 'said', step: step.id, words: render(statement), confirmed });
-  return withEffects(withPhase({ ...run, doneByHand }, phase), entry, readHostsEffect(step));
-};
-
-/**
- * Starts the current step: sends the command that was shown, or begins to verify manual work. `confirmed` is missing if
- * the confirmation of its group covers the step. The steps of `batch` start with it.
- */
-export const executeStep = (
-  run: Run,
-  step: Step,
-  now: Millis,
-  { command, alongside }: PhaseOf<'ready'>,
-  { confirmed, batch = [] }: { readonly confirmed?: Confirmation; readonly batch?: readonly BatchCommand[] },
-): RunUpdate => {
-  const { action } = step;
-  if (action.kind === 'human') return startVerifyingManualStep(run, step, now, action.when, confirmed);
-  const [on] = receivingHosts(step, run.context);
-  if (command === null || on === undefined) return withEffects(run);
-  // Attempts and confirmation ids share one counter. An outcome counts only if it carries the current attempt.
-  const attempt = run.lastNumber + 1;
-  const saveBefore = commandOf(step)?.saveBefore;
-  const withOutages = withOutagesOfStep(run, step, now);
-  const saved = run.context && saveBefore ? { ...withOutages, ...saveBefore(run.context) } : withOutages;
-  const starting = new Set([step.id, ...batch.map((later) => later.step)]);
-  const running = { phase: 'running', since: now, attempt } as const;
-  const steps = allSteps(run);
-  const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
-  // `alongside` has this step's commands for further hosts, and `batch` those of later steps.
-  const saving = [{ on, command }, ...(alongside ?? [])].map((sent) => ({
-    ...sent,
-    command: (run.context && commandOf(step)?.saveOnHost?.(sent, run.context)) ?? sent.command,
-  }));
-  const next = { ...run, saved, phases, lastNumber: attempt };
-  const { commands, jobCommands } = withRestOfJob(next, saving);
-  const [first = { on, command }, ...others] = commands;
-  const preparations = (run.context && commandOf(step)?.preparations?.(run.context)) ?? [];
-  return withEffects(next, {
-    kind: 'run',
-    step: step.id,
-    attempt,
-    ...first,
-    ...(alongside && { alongside: others }),
-    ...(batch.length > 0 && { batch }),
-    ...(jobCommands && { jobCommands }),
-    ...(preparations.length > 0 && { preparations }),
-    confirmed,
-  });
-};
-
-/** Begins to verify a step whose command a job has run. Readings that are still fresh serve for that. */
-function startVerifyingJobStep(
-  run: Run,
-  step: Step,
-  outcome: Outcome,
-  readSince: Millis,
-  now: Millis,
-): RunUpdate {
-  const isFresh = now - readSince <= maxContextAge;
-  const since = isFresh ? readSince : now;
-  const confirmedGroup = succeeded(outcome) ? run.confirmedGroup : null;
-  const verifying = withPhase(
-    { ...run, confirmedGroup, sent: new Set(run.sent).add(step.id) },
-    { phase: 'verifying', since, began: since, outcome, checks: [], heldSince: null },
-  );
-  return withEffects(verifying, isFresh ? { kind: 'evaluate' } : readHostsEffect(step));
-}
 
 /**
  * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects.
@@ -292,42 +90,6 @@ const chooseBatch = (
     batch.push({ step: later.id, ...hostCommand });
   }
   return batch;
-};
-
-/** Returns the log entry of a step that is not carried out, with what its host still needs. */
-const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
-  const work = isLeftOut(step, context) ? remainingWork(step) : null;
-  return {
-    kind: 'skipped',
-    step: step.id,
-    check: '',
-    reason: render(reason),
-    parts: entryParts({ reason, remaining: work }),
-    ...(work && { remaining: render(work, { clusterOptions: context.view.naming }) }),
-  } as const;
-};
-
-/**
- * Marks the current step as skipped, logs the reason, and moves on.
- * `hasFailed`: its command failed, and a later step does the work in another way.
- */
-export const skipStep = (
-  run: Run,
-  step: Step,
-  context: CheckContext,
-  reason: Message,
-  hasFailed = false,
-): RunUpdate => {
-  const entry = { ...skipEntry(step, context, reason), ...(hasFailed && { fellBack: true }) };
-  return completeStep(run, step, context, { phase: 'skipped', ...(hasFailed && { failure: reason }) }, entry);
-};
-
-/** Passes over the step of a peer that was accepted as absent, and logs that. */
-export const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
-  const away = step.on === null ? "its host doesn't answer" : msg`${hostRef(step.on)} doesn't answer`;
-  const reason = run.sent.has(step.id) ? msg`${away}, and the result of its command is not known` : away;
-  const entry = { ...skipEntry(step, context, reason), leftOut: true };
-  return completeStep(run, step, context, { phase: 'skipped', isLeftOut: true }, entry);
 };
 
 /**

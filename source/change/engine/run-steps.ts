@@ -1,7 +1,8 @@
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
-import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
+import type { CheckRecord } from '../checks/result.ts';
 import { withSettledOutages } from '../outages/run-outages.ts';
 import { hostsToRead } from '../steps/reads.ts';
 import type { Step } from '../steps/step.ts';

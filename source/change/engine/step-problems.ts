@@ -2,7 +2,7 @@ import type { Message } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
-import type { CheckRecord } from '../checks/check.ts';
+import type { CheckRecord } from '../checks/result.ts';
 import type { Step } from '../steps/step.ts';
 import type { PhaseOf, Run, StepPhase } from './run.ts';
 import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';

@@ -7,23 +7,17 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { waiveApplications } from '../applications/wait.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { acceptedText, needsNoAnswer } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { acceptedText, needsNoAnswer } from '../checks/result.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { withObservedMisses } from '../outages/missed-restart.ts';
 import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
-import {
-  evaluateStep,
-  executeStep,
-  leaveOutStep,
-  skipStep,
-  stepCheckKey,
-  waivableResults,
-} from './evaluate-step.ts';
+import { evaluateStep } from './evaluate-step.ts';
 import { onWorkDone } from './maintenance.ts';
+import { stepCheckKey, waivableResults } from './preconditions.ts';
 import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
@@ -38,6 +32,8 @@ import {
   withEffects,
   withPhase,
 } from './run-update.ts';
+import { leaveOutStep, skipStep } from './skip-step.ts';
+import { executeStep } from './start-step.ts';
 import { stepsSkippedTogether } from './step-groups.ts';
 import { maxContextAge, maxReadingAge, readHostsEffect, renewReadingsEffects } from './step-readings.ts';
 import { canGiveUp } from './stop-rules.ts';

@@ -7,7 +7,8 @@ import { describeFence, lastErrorLine } from '../../host/reasons.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
-import { allPass, type CheckContext } from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { allPass } from '../checks/result.ts';
 import { isOnlyRetryLeft, withMissedRestart } from '../outages/missed-restart.ts';
 import { withoutOutagesOfStep } from '../outages/run-outages.ts';
 import type { Refusal } from '../steps/action.ts';
@@ -20,7 +21,6 @@ import {
   stableTime,
   trafficOf,
 } from '../steps/step.ts';
-import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
 import { checkWithEarlierReadings, markStepVerified } from './run-steps.ts';
@@ -33,6 +33,7 @@ import {
   withEffects,
   withPhase,
 } from './run-update.ts';
+import { skipStep } from './skip-step.ts';
 import { markStepFailed, markStepUncertain } from './step-problems.ts';
 import {
   areHostsReadSince,

@@ -1,11 +1,6 @@
 import { adoptHostLists } from '../applications/host-lists.ts';
-import {
-  type AwaitedApplication,
-  type CheckContext,
-  type CheckRecord,
-  isBlocking,
-  partsOfResult,
-} from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { type AwaitedApplication, type CheckRecord, isBlocking, partsOfResult } from '../checks/result.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { Run } from './run.ts';
 import { currentStep } from './run-update.ts';

@@ -3,16 +3,9 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import { type HookName, hookPath } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  checkOn,
-  inconclusive,
-  pass,
-  withCommands,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach } from '../checks/host-lookup.ts';
+import { block, inconclusive, pass, withCommands } from '../checks/result.ts';
 import { describeFlaws } from './describe.ts';
 import { describeFailure } from './failure.ts';
 import { awaitedHook, findHook, hooksOn, mayRunWeave } from './state.ts';

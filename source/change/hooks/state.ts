@@ -3,8 +3,9 @@ import { HOOK_NAMES, type Hook, type HookFacts, type HookName } from '../../host
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
 import { isWaived } from '../applications/decisions.ts';
-import type { AwaitedApplication, CheckContext } from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import type { AwaitedApplication } from '../checks/result.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 
 // Which hooks a change runs. Its pre-check settles that, so that none runs which the plan has not named.

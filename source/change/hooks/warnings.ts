@@ -3,17 +3,10 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import { HOOK_NAMES, HOOKS_FOLDER, type HookName, hookPath } from '../../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  mergeIssues,
-  warn,
-  warnOfGap,
-  withCommands,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, check } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
+import { type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { describeDebt } from './debt.ts';
 import { describeFlaws } from './describe.ts';

@@ -7,14 +7,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
 import { nextPassword } from '../../host/startup/settings-edit.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
-import {
-  type Check,
-  type CheckContext,
-  check,
-  mandatoryCheck,
-  mergeIssues,
-  withReads,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, check, mandatoryCheck, withReads } from '../checks/check.ts';
 import { hostWithMostSettings } from '../checks/config/new-cluster-files.ts';
 import { linksEncrypted } from '../checks/config/password.ts';
 import {
@@ -24,6 +17,7 @@ import {
   readableHosts,
   UNKNOWN_HOST,
 } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './params/create.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';

@@ -15,14 +15,12 @@ import {
   startedWithAllPeers,
 } from '../checks/addresses/prime.ts';
 import {
-  block,
   type Check,
   type CheckContext,
   combineChecks,
   mandatory,
   onlyInPlan,
   readsOn,
-  warn,
   warningsAs,
 } from '../checks/check.ts';
 import { describeApiVersions } from '../checks/config/docker-api.ts';
@@ -52,6 +50,7 @@ import {
 } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
+import { block, warn } from '../checks/result.ts';
 import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
 import { scriptWorks, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';

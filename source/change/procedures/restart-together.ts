@@ -1,9 +1,9 @@
 import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordInUseRule, passwordRule } from '../../cluster/rules/password-rules.ts';
 import { failedResults } from '../../cluster/rules/rule.ts';
-import { warn } from '../checks/check.ts';
 import { passwordInUse } from '../checks/config/password.ts';
 import { checkRule } from '../checks/reports.ts';
+import { warn } from '../checks/result.ts';
 import { defineProcedure } from '../procedure.ts';
 import { restartTogether } from '../steps/restart-together.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';

@@ -8,7 +8,7 @@ import {
   captureBeforeRestart,
   notSoleAddressOwner,
 } from '../checks/addresses/addresses-at-restart.ts';
-import { type Check, type CheckContext, combineChecks, passesIf, warn } from '../checks/check.ts';
+import { type Check, type CheckContext, combineChecks, passesIf } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { clocksInSync } from '../checks/hosts.ts';
@@ -25,6 +25,7 @@ import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { answeringPeerReports, checkRule } from '../checks/reports.ts';
+import { warn } from '../checks/result.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
 import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';

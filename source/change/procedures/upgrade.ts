@@ -11,14 +11,12 @@ import {
 import { EXIT_HOST_UNCHANGED, swapScript } from '../../remote/upgrade.ts';
 import { addressesRestored } from '../checks/addresses/addresses-at-restart.ts';
 import {
-  allPass,
   type Check,
   type CheckContext,
   checkOn,
   combineChecks,
   passesIf,
   readsOn,
-  runChecks,
   warningsAs,
   withReads,
 } from '../checks/check.ts';
@@ -28,6 +26,8 @@ import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
+import { allPass } from '../checks/result.ts';
+import { runChecks } from '../checks/run-checks.ts';
 import { findJobPart } from '../checks/service/job.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { scriptWorks, willStartAnyVersion } from '../checks/service/start.ts';

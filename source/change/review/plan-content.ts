@@ -8,13 +8,10 @@ import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
 import { type Affected, affectedBy } from '../affected/affected.ts';
-import {
-  type CheckContext,
-  type CheckRecord,
-  describeUncheckedResults,
-  isBlocking,
-} from '../checks/check.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { describeUncheckedResults } from '../checks/merge-results.ts';
+import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { shownPath } from '../describe/effects.ts';
 import { expectedLines } from '../describe/expected.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';

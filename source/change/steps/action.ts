@@ -3,8 +3,9 @@ import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
-import type { AwaitedApplication, Check, CheckContext, CheckRecord } from '../checks/check.ts';
+import type { Check, CheckContext } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
 import type { SavedState } from '../saved-state.ts';
 
 // Defines the action of a step (see `step.ts`): a command on one or several hosts, manual work by the operator, or

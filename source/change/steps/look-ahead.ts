@@ -2,18 +2,11 @@ import { memoize } from '../../base/memoize.ts';
 import { hostRef, messageKey, msg } from '../../base/text/message.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckRecord,
-  check,
-  isBlocking,
-  mergeIssues,
-  onlyInPlan,
-  partsOfResult,
-  runChecks,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, check, onlyInPlan } from '../checks/check.ts';
 import { acceptedAbsentPeers, lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
+import { type CheckRecord, isBlocking, partsOfResult } from '../checks/result.ts';
+import { runChecks } from '../checks/run-checks.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandOf, isAlreadyDone, type Step } from './step.ts';
 

@@ -8,7 +8,7 @@ import { unitAndWeaveRestart } from '../../remote/weave.ts';
 import { applicationsOn } from '../applications/running.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import { addressesRestored, peerNameUnchanged } from '../checks/addresses/addresses-at-restart.ts';
-import { allPass, type CheckContext, combineChecks, runChecks, warningsAs } from '../checks/check.ts';
+import { type CheckContext, combineChecks, warningsAs } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import {
@@ -22,6 +22,8 @@ import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
+import { allPass } from '../checks/result.ts';
+import { runChecks } from '../checks/run-checks.ts';
 import {
   lockHeldOnAll,
   managedBySystemd,

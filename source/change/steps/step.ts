@@ -1,8 +1,10 @@
 import { hostRef, type Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { allPass, type Check, type CheckContext, type HostRead, runChecks } from '../checks/check.ts';
+import type { Check, CheckContext, HostRead } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { allPass } from '../checks/result.ts';
+import { runChecks } from '../checks/run-checks.ts';
 import type { Job } from '../checks/service/job.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { Action, HostCommand } from './action.ts';

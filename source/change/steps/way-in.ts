@@ -1,6 +1,7 @@
 import type { HostConfig } from '../../host/inventory.ts';
-import { type Check, mandatory, warn } from '../checks/check.ts';
+import { type Check, mandatory } from '../checks/check.ts';
 import { sshAvoidsWeave } from '../checks/network/ssh-path.ts';
+import { warn } from '../checks/result.ts';
 import { commandOf, type Step, stepHosts, stopsWeave } from './step.ts';
 
 const takesWeaveDown = (step: Step): boolean => stopsWeave(step) || commandOf(step)?.weave === 'resets';

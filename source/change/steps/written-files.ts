@@ -8,17 +8,11 @@ import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkOn,
-  mergeIssues,
-  onlyInPlan,
-  uncheckedFor,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, checkOn, onlyInPlan } from '../checks/check.ts';
 import { protectedFileIssue } from '../checks/config/protected-files.ts';
 import { hostsWhere, lookUpHost } from '../checks/host-lookup.ts';
+import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
+import type { CheckIssue } from '../checks/result.ts';
 import { endState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
 import { alsoSaving, commandOf, FINAL_CHECK_ID, type Step } from './step.ts';

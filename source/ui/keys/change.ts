@@ -6,7 +6,7 @@ import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts
 import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
-import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
 import { canGiveUp, hasChangedNothing } from '../../change/engine/stop-rules.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { runChecks } from '../../../source/change/checks/check.ts';
+import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { describeStoppedContainers } from '../../../source/change/describe/risks.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../../source/change/describe/describe.ts';
-import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import { beginsJob } from '../../../source/change/steps/job.ts';
 import { buildExitSummary } from '../../../source/cli/console/exit-summary.ts';

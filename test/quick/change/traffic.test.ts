@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { msg } from '../../../source/base/text/message.ts';
-import { type CheckContext, runChecks } from '../../../source/change/checks/check.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../../source/change/saved-state.ts';

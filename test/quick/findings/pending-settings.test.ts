@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../source/base/text/render.ts';
-import { runChecks } from '../../../source/change/checks/check.ts';
+import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import { isPlanBlocked, planPage } from '../../../source/change/describe/plan.ts';
 import { planChange } from '../../../source/change/planning.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';

@@ -1,11 +1,11 @@
 import { memoize } from '../../../source/base/memoize.ts';
 import { hostsIn } from '../../../source/base/text/message.ts';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
-import { type CheckRecord, resultTexts } from '../../../source/change/checks/check.ts';
+import { type CheckRecord, resultTexts } from '../../../source/change/checks/result.ts';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import type { ChangeAction, Panel } from '../../../source/change/describe/panel.ts';
 import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
-import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { hostsToRemove } from '../../../source/change/history/next-steps.ts';
 import { chooseKind, procedures } from '../../../source/change/procedures/index.ts';
 import { renderForView } from '../../../source/cluster/describe/names.ts';

@@ -1,5 +1,5 @@
 import { applicationsInTheWay } from '../../../source/change/describe/waiting.ts';
-import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { stopsWeave } from '../../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import { textOf } from '../../support/plans/messages.ts';

@@ -1,7 +1,7 @@
 import { render } from '../../../source/base/text/render.ts';
-import type { CheckRecord } from '../../../source/change/checks/check.ts';
+import type { CheckRecord } from '../../../source/change/checks/result.ts';
 import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
-import { currentUnresolvedChecks, unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks, unresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { optionalReason } from '../../../source/change/steps/step.ts';
 import { systemClock } from '../../../source/disk/clock.ts';
 import type { ActiveChange, ChangeState } from '../../../source/session/change/model.ts';

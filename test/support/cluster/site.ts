@@ -1,4 +1,5 @@
-import { type CheckContext, isBlocking } from '../../../source/change/checks/check.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { isBlocking } from '../../../source/change/checks/result.ts';
 import { plannedRun, runFirstPreconditions } from '../../../source/change/describe/plan.ts';
 import type { Lookups } from '../../../source/change/params.ts';
 import { planChange } from '../../../source/change/planning.ts';

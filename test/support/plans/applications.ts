@@ -1,4 +1,6 @@
-import { type CheckContext, resultTexts, runChecks } from '../../../source/change/checks/check.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { resultTexts } from '../../../source/change/checks/result.ts';
+import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';

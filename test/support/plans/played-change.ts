@@ -1,7 +1,7 @@
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
 import { type CheckDecisions, openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
+import { unresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../../source/change/engine/run.ts';
 import type { RunUpdate } from '../../../source/change/engine/run-update.ts';
 import { transition } from '../../../source/change/engine/transition.ts';

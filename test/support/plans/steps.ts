@@ -1,8 +1,10 @@
 import { expect } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
-import { type CheckContext, type CheckRecord, runChecks } from '../../../source/change/checks/check.ts';
-import { runPreconditions } from '../../../source/change/engine/evaluate-step.ts';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import type { CheckRecord } from '../../../source/change/checks/result.ts';
+import { runChecks } from '../../../source/change/checks/run-checks.ts';
+import { runPreconditions } from '../../../source/change/engine/preconditions.ts';
 import type { Lookups, PasswordSource, StoredParams } from '../../../source/change/params.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { type ChangeKind, procedures } from '../../../source/change/procedures/index.ts';

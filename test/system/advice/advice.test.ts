@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { takesNewHosts } from '../../../source/change/procedure.ts';
 import { changeKinds, procedures } from '../../../source/change/procedures/index.ts';
 import { findingLines } from '../../../source/cli/status/page.ts';

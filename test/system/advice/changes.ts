@@ -1,8 +1,8 @@
 import { render } from '../../../source/base/text/render.ts';
-import type { CheckRecord } from '../../../source/change/checks/check.ts';
+import type { CheckRecord } from '../../../source/change/checks/result.ts';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import { distinctReasons } from '../../../source/change/describe/reasons.ts';
-import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { chooseKind } from '../../../source/change/procedures/index.ts';
 import { optionalReason } from '../../../source/change/steps/step.ts';
 import { describeLikelyCause } from '../../../source/findings/likely-cause.ts';

@@ -1,8 +1,9 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { msg } from '../../../base/text/message.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { type Check, type CheckContext, check, inconclusive } from '../../checks/check.ts';
+import { type Check, type CheckContext, check } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
+import { inconclusive } from '../../checks/result.ts';
 import type { SavedState } from '../../saved-state.ts';
 import {
   type AddedName,

@@ -5,16 +5,10 @@ import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { isContainerId } from '../../../host/unattached-containers.ts';
 import { additionsFile } from '../../../remote/restore.ts';
 import { typedPath } from '../../../remote/typed-line.ts';
-import {
-  type Check,
-  type CheckContext,
-  checkOn,
-  mergeIssues,
-  readsOn,
-  unchecked,
-  warn,
-} from '../../checks/check.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
+import { mergeIssues } from '../../checks/merge-results.ts';
+import { unchecked, warn } from '../../checks/result.ts';
 import {
   type AddedName,
   type Additions,

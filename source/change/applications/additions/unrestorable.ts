@@ -3,17 +3,10 @@ import { rangesOverlap } from '../../../host/address.ts';
 import { type HostContainers, hasOwnLink } from '../../../host/containers.ts';
 import { gapIn, type HostGap } from '../../../host/facts/fact-gaps.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkOn,
-  mergeIssues,
-  readsOn,
-  uncheckedFor,
-  warn,
-} from '../../checks/check.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
+import { mergeIssues, uncheckedFor } from '../../checks/merge-results.ts';
+import { type CheckIssue, warn } from '../../checks/result.ts';
 import type { Step } from '../../steps/step.ts';
 import { containersOn } from './additions.ts';
 import { restartedHosts } from './at-risk.ts';

@@ -5,20 +5,11 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { countOwnedAddresses, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { hostState } from '../../saved-state.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  warn,
-  withCommands,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn } from '../check.ts';
 import { hostCheck, identitiesOf, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { unitResetsWeave } from '../network/containers.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
+import { block, type CheckIssue, inconclusive, warn, withCommands } from '../result.ts';
 
 // Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. It knows an owner by its
 // peer name, not by its host.

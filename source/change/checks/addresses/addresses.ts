@@ -12,15 +12,7 @@ import {
 } from '../../../weave/peer-report.ts';
 import { typedSystemctl } from '../../applications/stopped-units.ts';
 import { changeState, removalState } from '../../saved-state.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  inconclusive,
-  mergeIssues,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check } from '../check.ts';
 import {
   acceptedAbsentPeers,
   findSilentPeers,
@@ -30,8 +22,10 @@ import {
   weavePeerName,
 } from '../host-lookup.ts';
 import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../membership/peers.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
+import { type CheckIssue, inconclusive, warn } from '../result.ts';
 
 // Checks of the ring. Each peer reports its own copy. An entry is a range of addresses, identified by the first of
 // them, its "token".

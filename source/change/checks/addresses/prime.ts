@@ -11,17 +11,10 @@ import { primeElectors } from '../../../cluster/members/queries.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { hasFault, hasRing, ipamPhase } from '../../../weave/peer-report.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  inconclusive,
-  mandatoryCheck,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, mandatoryCheck } from '../check.ts';
 import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
+import { type CheckIssue, inconclusive, warn } from '../result.ts';
 import { sameRing, unownedAddressesIssue } from './addresses.ts';
 
 // Checks for `weave prime`, in which a quorum of peers agrees on the first ring. Two groups that each reach a quorum

@@ -16,7 +16,6 @@ import {
   type Check,
   type CheckContext,
   check,
-  inconclusive,
   mandatory,
   mandatoryCheck,
   mandatoryCheckOn,
@@ -28,6 +27,7 @@ import { noPendingAllocations } from '../membership/peers.ts';
 import { notRemovedBefore } from '../membership/tombstones.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, checkAvailableReports } from '../reports.ts';
+import { inconclusive } from '../result.ts';
 import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './addresses.ts';
 
 // `weave rmpeer` makes the peer that runs it, the "executor", take over the addresses of a dead peer. Ownership is kept

@@ -13,11 +13,11 @@ import {
   mandatory,
   mandatoryCheck,
   passesIf,
-  warn,
 } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { weaveFullyRemoved } from '../hosts.ts';
 import { answeringPeerReports } from '../reports.ts';
+import { warn } from '../result.ts';
 import { weaveStopped } from '../service/service.ts';
 
 // Checks for healing a split cluster. Its groups of peers, the "sides", were seeded apart: each created its own ring.

@@ -8,17 +8,7 @@ import { fileDiff } from '../../../host/files/file-diff.ts';
 import { redactEnvironmentFile } from '../../../host/files/redaction.ts';
 import type { FileState } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  mergeIssues,
-  predictable,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, predictable } from '../check.ts';
 import {
   checkHostFacts,
   hostCheck,
@@ -29,6 +19,8 @@ import {
   unreadableHostIssue,
 } from '../host-lookup.ts';
 import { whyNotEditable } from '../membership/peer-lists.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, inconclusive, warn } from '../result.ts';
 
 /** A function that returns the file as a step writes it, or null if that is not known. */
 export type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;

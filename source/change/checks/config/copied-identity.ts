@@ -9,8 +9,9 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { passedVariables } from '../../../host/startup/startup.ts';
 import { mentions } from '../../../host/startup/startup-settings.ts';
 import { parseLaunchOptions } from '../../../weave/launch-arguments.ts';
-import { type Check, type CheckContext, check, predictable, warn } from '../check.ts';
+import { type Check, type CheckContext, check, predictable } from '../check.ts';
 import { addressAndHostname } from '../host-lookup.ts';
+import { warn } from '../result.ts';
 import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 import type { WrittenFileLookup } from './copied-files.ts';
 

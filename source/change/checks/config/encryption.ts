@@ -5,17 +5,10 @@ import { passwordInUseRule } from '../../../cluster/rules/password-rules.ts';
 import { failedResults } from '../../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn } from '../check.ts';
 import { lookUpHost, toRuleContext } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
+import { type CheckIssue, inconclusive, warn } from '../result.ts';
 
 // Weave encrypts if it is started with a password, and links only with peers that have the same one. These checks
 // compare the password in a host's files, which counts from its next start, with the one that the peers run with.

@@ -8,15 +8,10 @@ import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { settingsInUnit } from '../../../host/startup/copy-unit.ts';
 import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { hostSpecificSettings, settingsOfHost } from '../../../host/startup/startup-settings.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkOn,
-  isSentence as isBlockingMessage,
-  mergeIssues,
-} from '../check.ts';
+import { type Check, type CheckContext, checkOn } from '../check.ts';
 import { UNKNOWN_HOST } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, isSentence as isBlockingMessage } from '../result.ts';
 import { type ConfigCopy, prepareConfigCopy } from './config-copy.ts';
 import { type ComparedPart, predictFactsAfterCopy } from './facts-after-copy.ts';
 import { issueForMissingSetting } from './missing-setting.ts';

@@ -12,7 +12,7 @@ import type { HostFacts } from '../../../host/host-facts.ts';
 import { settingsInUnit } from '../../../host/startup/copy-unit.ts';
 import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { EXPOSE, findVariableUse } from '../../../host/startup/startup-settings.ts';
-import { type CheckIssue, warn } from '../check.ts';
+import { type CheckIssue, warn } from '../result.ts';
 import type { ConfigCopy } from './config-copy.ts';
 
 // Weave's config is copied from a source host (`from`) to a target (`to`), except for the settings whose values belong

@@ -7,9 +7,11 @@ import { redactSettingName } from '../../../host/files/redaction.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { withoutApi } from '../../../host/startup/docker-api.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
-import { type Check, type CheckContext, check, checkOn, mergeIssues, predictable, warn } from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, predictable } from '../check.ts';
 import { checkFactsOfEach, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { whyNotEditable } from '../membership/peer-lists.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { warn } from '../result.ts';
 
 // Checks for a new cluster, whose hosts all get a copy of one host's environment file.
 

@@ -23,8 +23,9 @@ import { DEFAULT_MTUS } from '../../../remote/bridge.ts';
 import { parseArguments } from '../../../weave/launch-arguments.ts';
 import { weaveSettings } from '../../../weave/settings.ts';
 import { whyOptionInvalid, whyValueInvalid } from '../../../weave/valid-values.ts';
-import { type Check, checkOn, mergeIssues, readsOn } from '../check.ts';
+import { type Check, checkOn, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks whether weave works with the values that the command `set` is given. Each `...Obstacle` function looks at one

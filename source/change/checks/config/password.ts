@@ -14,19 +14,11 @@ import {
 } from '../../../host/startup/settings-edit.ts';
 import { launchOption } from '../../../host/startup/startup.ts';
 import type { Connection } from '../../../weave/peer-report.ts';
-import {
-  type Check,
-  type CheckContext,
-  check,
-  checkOn,
-  inconclusive,
-  mandatoryCheckOn,
-  mergeIssues,
-  readsOn,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, mandatoryCheckOn, readsOn } from '../check.ts';
 import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { checkAllReports } from '../reports.ts';
+import { inconclusive, warn } from '../result.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks for a change of the password. They compare passwords in memory, and never put one into a result.

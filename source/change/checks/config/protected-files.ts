@@ -2,8 +2,9 @@ import { hostRef, msg } from '../../../base/text/message.ts';
 import { displayPath } from '../../../host/files/unit-directives.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { quote } from '../../../remote/quote.ts';
-import { block, type CheckContext, type CheckIssue, withCommands } from '../check.ts';
+import type { CheckContext } from '../check.ts';
 import { checkFact } from '../facts.ts';
+import { block, type CheckIssue, withCommands } from '../result.ts';
 
 /** Blocks if an attribute keeps this file from being replaced. */
 export const protectedFileIssue = (context: CheckContext, id: HostAddress, path: string): CheckIssue =>

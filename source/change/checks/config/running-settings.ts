@@ -6,8 +6,10 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { configuredMtu, nextLaunch } from '../../../host/startup/next-launch.ts';
 import { pendingSettings, pendingVersion } from '../../../host/startup/pending-settings.ts';
 import { DEFAULT_MTUS } from '../../../remote/bridge.ts';
-import { type Check, type CheckContext, type CheckIssue, check, mergeIssues, warn } from '../check.ts';
+import { type Check, type CheckContext, check } from '../check.ts';
 import { factsOfHosts, lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, warn } from '../result.ts';
 import type { CopySourceLookup } from '../service/start.ts';
 
 // A new host gets a copy of the weave settings of an existing peer, the `source`. If the source's files were edited

@@ -24,14 +24,13 @@ import {
   type CheckContext,
   check,
   checkOn,
-  inconclusive,
   mandatoryCheckOn,
-  mergeIssues,
   readsOn,
-  warn,
   withReads,
 } from '../check.ts';
 import { checkFactsOfEach, factsOfHosts, lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { inconclusive, warn } from '../result.ts';
 
 // Checks for a change of variables in the environment files. A value of null unsets its variable.
 // The systemd unit passes the variables to the weave script, which turns some into launch options of weave.

@@ -20,22 +20,11 @@ import {
   NO_FULL_LIST,
 } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchOption, launchVariable } from '../../../host/startup/startup.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  isSentence,
-  mergeIssues,
-  predictable,
-  readsOn,
-  warn,
-  withReads,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, predictable, readsOn, withReads } from '../check.ts';
 import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } from '../host-lookup.ts';
 import { reliesOnDiscovery } from '../membership/peer-lists.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, inconclusive, isSentence, warn } from '../result.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks of the way in which a host's systemd unit starts weave. They rest on `analyzeStartup`, whose `list` says where

@@ -18,14 +18,10 @@ import { hasPlainUnitPaths, needsOfNewUnit, unitName, unitText } from '../../../
 import {
   type Check,
   type CheckContext,
-  type CheckIssue,
   checkOn,
   combineChecks,
-  inconclusive,
-  mergeIssues,
   predictable,
   readsOn,
-  warn,
   withReads,
 } from '../check.ts';
 import {
@@ -38,6 +34,8 @@ import {
   UNKNOWN_HOST,
   unreadableHostIssue,
 } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, inconclusive, warn } from '../result.ts';
 import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';

@@ -4,8 +4,9 @@ import { findMoves } from '../../../cluster/members/moves.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { hasRouterDied } from '../../../host/startup/port-obstacles.ts';
 import { unitName } from '../../../remote/unit.ts';
-import { block, type CheckContext, type CheckIssue, isOnlyPlanned, withCommands } from '../check.ts';
+import { type CheckContext, isOnlyPlanned } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
+import { block, type CheckIssue, withCommands } from '../result.ts';
 
 // What a check advises about a peer that it needs, and that is not there.
 

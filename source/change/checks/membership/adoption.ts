@@ -22,8 +22,9 @@ import { settingsOfHost } from '../../../host/startup/startup-settings.ts';
 import type { TakeOverOptions } from '../../../remote/take-over.ts';
 import { guideUnit, hasPlainUnitPaths } from '../../../remote/unit.ts';
 import { changeState } from '../../saved-state.ts';
-import { type Check, type CheckContext, check, mergeIssues, readsOn, withReads } from '../check.ts';
+import { type Check, type CheckContext, check, readsOn, withReads } from '../check.ts';
 import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports } from '../reports.ts';
 
 // The `adopt` command makes a systemd unit launch weave on every host, with PEERS from an environment file. This file

@@ -13,19 +13,14 @@ import { removalState } from '../../saved-state.ts';
 import {
   type Check,
   type CheckContext,
-  type CheckIssue,
   checkOn,
-  inconclusive,
   isOnlyPlanned,
   mandatoryCheck,
   mandatoryCheckOn,
-  unreadResult,
-  warn,
-  warnUnless,
-  wrongChange,
 } from '../check.ts';
 import { acceptedAbsentPeers, lookUpHost, weavePeerName, withoutLeftOutHosts } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
+import { type CheckIssue, inconclusive, unreadResult, warn, warnUnless, wrongChange } from '../result.ts';
 import { findDeadPeerName, findUnidentifiedOwners, nameToRemove, peerNameUnused } from './dead-peer-name.ts';
 
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with

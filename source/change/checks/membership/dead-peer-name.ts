@@ -12,20 +12,10 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { isPeerName } from '../../../remote/weave.ts';
 import { type PeerName, type PeerRef, ringEntries } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  inconclusive,
-  mandatoryCheck,
-  mandatoryCheckOn,
-  onlyInPlan,
-  unreadResult,
-  warn,
-  warnUnless,
-} from '../check.ts';
+import { type Check, type CheckContext, mandatoryCheck, mandatoryCheckOn, onlyInPlan } from '../check.ts';
 import { identitiesOf, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports } from '../reports.ts';
+import { type CheckIssue, inconclusive, unreadResult, warn, warnUnless } from '../result.ts';
 
 // `weave rmpeer` takes a peer name, such as `82:93:65:46:db:ca`, and the wrong one gives the addresses of another peer
 // a second owner. `id` is the dead host's address, or already a peer name. `others` are the remaining peers.

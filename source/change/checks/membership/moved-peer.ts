@@ -11,17 +11,7 @@ import {
   type PeerRef,
   type PeerReport,
 } from '../../../weave/peer-report.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkFactory,
-  checkOn,
-  inconclusive,
-  mandatory,
-  warn,
-  warnUnless,
-} from '../check.ts';
+import { type Check, type CheckContext, checkFactory, checkOn, mandatory } from '../check.ts';
 import { acceptedAbsentPeers, lookUpHost } from '../host-lookup.ts';
 import { hostsReachable } from '../hosts.ts';
 import {
@@ -31,6 +21,7 @@ import {
   peerCheck,
   peerLabel,
 } from '../reports.ts';
+import { type CheckIssue, inconclusive, warn, warnUnless } from '../result.ts';
 import { hostPeerList } from './peer-lists.ts';
 
 // Checks for `move`, which tells the cluster that a peer's IP address has changed. The new address must replace the old

@@ -11,20 +11,7 @@ import {
 } from '../../../host/startup/startup-settings.ts';
 import { isWeaveAddress } from '../../../remote/weave.ts';
 import { hasRing } from '../../../weave/peer-report.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  inconclusive,
-  mandatory,
-  mandatoryCheck,
-  onlyInPlan,
-  warn,
-  withCommands,
-  wrongChange,
-} from '../check.ts';
+import { type Check, type CheckContext, check, mandatory, mandatoryCheck, onlyInPlan } from '../check.ts';
 import { existingUnitsUsable } from '../config/unit-files.ts';
 import { checkHostFacts, hostsWhere, lookUpHost, readableHosts } from '../host-lookup.ts';
 import {
@@ -41,6 +28,7 @@ import type { PeerEntries } from '../network/network.ts';
 import { peerEntriesResolve, portsOpen } from '../network/network.ts';
 import { warnOfClosedVxlanPort } from '../network/transport.ts';
 import { answeringPeerReports } from '../reports.ts';
+import { block, type CheckIssue, inconclusive, warn, withCommands, wrongChange } from '../result.ts';
 import { scriptsInUse } from '../service/installation.ts';
 import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 

@@ -26,18 +26,7 @@ import { NO_FULL_LIST } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchPeers } from '../../../host/startup/startup.ts';
 import { SYNC_ADVICE } from '../../../host/sync-advice.ts';
 import { changeState } from '../../saved-state.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  mandatoryCheckOn,
-  mergeIssues,
-  predictable,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, mandatoryCheckOn, predictable } from '../check.ts';
 import { protectedFileIssue } from '../config/protected-files.ts';
 import {
   acceptedAbsentPeers,
@@ -52,6 +41,8 @@ import {
   unreadableHostIssue,
 } from '../host-lookup.ts';
 import { whyNotRoot } from '../hosts.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, inconclusive, warn } from '../result.ts';
 
 // Checks of PEERS. A plan can run a `predictable` check on the predicted result of earlier steps.
 

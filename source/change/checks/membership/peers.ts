@@ -9,21 +9,11 @@ import { encryptionRule } from '../../../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { cloneAdvice } from '../../../host/startup/startup-settings.ts';
 import { hasFault, type PeerReport } from '../../../weave/peer-report.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  check,
-  checkOn,
-  mandatoryCheck,
-  mergeIssues,
-  passesIf,
-  warn,
-  warnOfAbsence,
-  withCommands,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, mandatoryCheck, passesIf } from '../check.ts';
 import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '../reports.ts';
+import { block, warn, warnOfAbsence, withCommands } from '../result.ts';
 
 // Checks that the peers are fit for a change: enough of them answer, their names are unique, and none waits for
 // addresses. A "prime" (`weave prime`) is the vote in which a quorum of a new cluster first divides the IP range.

@@ -12,21 +12,11 @@ import { hasRouterDied, lastFailureObstacle } from '../../../host/startup/port-o
 import { countOwnedAddresses, ringEntries } from '../../../weave/peer-report.ts';
 import { describeRingDisagreement, sameRing } from '../addresses/addresses.ts';
 import { maxReportedAddressCount } from '../addresses/addresses-at-restart.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  inconclusive,
-  mandatoryCheck,
-  pass,
-  warn,
-  warnUnless,
-  wrongChange,
-} from '../check.ts';
+import { type Check, type CheckContext, check, mandatoryCheck } from '../check.ts';
 import { isAddressOfHost, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
+import { type CheckIssue, inconclusive, pass, warn, warnUnless, wrongChange } from '../result.ts';
 import { adviceIfSeen, describeMove, startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';

@@ -7,20 +7,11 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
 import { type PeerName, ringEntries } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkFactory,
-  checkOn,
-  inconclusive,
-  mandatoryCheckOn,
-  mergeIssues,
-  unreadResult,
-  warnUnless,
-} from '../check.ts';
+import { type Check, type CheckContext, checkFactory, checkOn, mandatoryCheckOn } from '../check.ts';
 import { checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports } from '../reports.ts';
+import { type CheckIssue, inconclusive, unreadResult, warnUnless } from '../result.ts';
 import { nameToRemove } from './dead-peer-name.ts';
 
 // `weave rmpeer` makes one peer, the "executor", take over the addresses of a dead one. Before that, each peer gets a

@@ -8,8 +8,10 @@ import { repairFor } from '../../../cluster/traffic/repair.ts';
 import { findWeavePort, firewallPorts, udpPorts } from '../../../cluster/weave-port.ts';
 import { trafficPathOf } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { type Check, type CheckContext, checkOn, mergeIssues, warn } from '../check.ts';
+import { type Check, type CheckContext, checkOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { warn } from '../result.ts';
 
 // Warns before a restart of "closed" peers, whose firewall lets existing links live on but refuses new ones. There are
 // two kinds of evidence: the host's own firewall rules, and a TCP connection that another peer, its "prober", tries.

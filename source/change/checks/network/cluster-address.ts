@@ -3,7 +3,8 @@ import { hostRef, msg } from '../../../base/text/message.ts';
 import { type ClusterAddress, ownAddressesOf } from '../../../cluster/members/cluster-address.ts';
 import { findPeerNetwork } from '../../../cluster/members/peer-network.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { block, type CheckContext, type CheckIssue, inconclusive, warn } from '../check.ts';
+import type { CheckContext } from '../check.ts';
+import { block, type CheckIssue, inconclusive, warn } from '../result.ts';
 
 // A new host may have several IP addresses, and one must go into PEERS. These functions say what is wrong if none can
 // be chosen, or if the host doesn't have the one given with --address.

@@ -4,8 +4,9 @@ import { connectionLimit, runningConnectionLimit } from '../../../host/startup/c
 import { nextOptions } from '../../../host/startup/launch-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
 import { fatalObstacle } from '../../../host/startup/obstacle.ts';
-import { type Check, check, mergeIssues } from '../check.ts';
+import { type Check, check } from '../check.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { type CopySourceLookup, obstaclesToIssues } from '../service/start.ts';
 
 // Weave refuses connections beyond its `--conn-limit`, and each peer needs one to every other. So a cluster can outgrow

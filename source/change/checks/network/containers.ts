@@ -9,17 +9,10 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
 import { describeWhenToMove } from '../../affected/relocation.ts';
 import { applicationsOn, containerStatesOn, unitOn } from '../../applications/running.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  mergeIssues,
-  readsOn,
-  warn,
-  withReads,
-} from '../check.ts';
+import { type Check, type CheckContext, check, readsOn, withReads } from '../check.ts';
 import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, warn } from '../result.ts';
 
 // Warns of the containers that don't get the weave network back by themselves after a change. That depends on
 // the `method` by which each joined: `weave attach`, weave's Docker API `proxy`, or its Docker network `plugin`.

@@ -24,19 +24,7 @@ import {
   OWN_FAULTS,
 } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  checkOn,
-  inconclusive,
-  mandatoryCheck,
-  mergeIssues,
-  unreadResult,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, mandatoryCheck } from '../check.ts';
 import {
   isAddressOfHost,
   lookUpHost,
@@ -47,6 +35,7 @@ import {
 } from '../host-lookup.ts';
 import { adviceIfSeen, describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
+import { mergeIssues } from '../merge-results.ts';
 import {
   answeringPeerReports,
   checkAllReports,
@@ -55,6 +44,7 @@ import {
   peerCheck,
   reportsCheck,
 } from '../reports.ts';
+import { block, type CheckIssue, inconclusive, unreadResult, warn } from '../result.ts';
 import { areIndirect } from './partial-mesh.ts';
 
 // Checks of the connections between peers. Two peers are "linked" if they have a direct connection. A peer also "sees"

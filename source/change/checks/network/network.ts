@@ -9,17 +9,10 @@ import { isIpv4, parseHostPort } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { nameObstacle } from '../../../host/startup/network-obstacles.ts';
 import type { HostRead } from '../check.ts';
-import {
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  check,
-  inconclusive,
-  isBlocking,
-  mergeIssues,
-  withReads,
-} from '../check.ts';
+import { type Check, type CheckContext, check, withReads } from '../check.ts';
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { type CheckIssue, inconclusive, isBlocking } from '../result.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 import { adviseToAdmit } from './admit-hosts.ts';
 

@@ -6,8 +6,10 @@ import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import { hasRing } from '../../../weave/peer-report.ts';
-import { type Check, type CheckContext, check, mergeIssues, warn } from '../check.ts';
+import { type Check, type CheckContext, check } from '../check.ts';
 import { lookUpHost, resolvePeerList, toRuleContext } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { warn } from '../result.ts';
 
 // Checks for a partial mesh: a cluster in which some peers have no direct link on purpose, because they run with
 // `--no-discovery` and don't list each other. Other peers relay their traffic.

@@ -5,8 +5,9 @@ import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
 import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
-import { block, type Check, type CheckContext, type CheckIssue, checkOn, readsOn } from '../check.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
+import { block, type CheckIssue } from '../result.ts';
 
 /** Returns the addresses in the weave network among those of a host's SSH connection and of its jump hosts. */
 function hopsInWeave(context: CheckContext, { address, host, jump }: HostConfig): readonly string[] {

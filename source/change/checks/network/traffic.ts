@@ -21,18 +21,16 @@ import {
 } from '../../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
+import { type Check, type CheckContext, check } from '../check.ts';
 import {
   block,
-  type Check,
-  type CheckContext,
   type CheckIssue,
-  check,
   inconclusive,
   unchecked,
   unreadResult,
   warn,
   withCommands,
-} from '../check.ts';
+} from '../result.ts';
 
 // A change tests with real packets whether containers can reach other hosts, before and after its work. The faults of
 // the first test are saved as the "baseline", so that only new faults block. A host is "cut off" if its bridge or

@@ -5,8 +5,10 @@ import { fallbacks, hasFastdp, type LinkEnd } from '../../../cluster/transport.t
 import { portAfterCopy } from '../../../cluster/weave-port.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
-import { type Check, type CheckContext, check, mergeIssues, pass, warn } from '../check.ts';
+import { type Check, type CheckContext, check } from '../check.ts';
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { pass, warn } from '../result.ts';
 import type { PeerEntries } from './network.ts';
 
 // Weave carries traffic by "fast datapath" (fastdp: VXLAN on the UDP port after weave's own). A link on which that

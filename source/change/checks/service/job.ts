@@ -7,8 +7,10 @@ import type { JobPart } from '../../../host/job.ts';
 import { lastErrorLine } from '../../../host/reasons.ts';
 import { describeFailure } from '../../hooks/failure.ts';
 import { hasEndedOldWeave, runsOldWeave } from '../../outages/outages.ts';
-import { type Check, type CheckContext, checkOn, inconclusive, mergeIssues, readsOn } from '../check.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { inconclusive } from '../result.ts';
 
 // What the record of a job on a host says of the job's steps.
 

@@ -11,22 +11,17 @@ import type { SavedState } from '../../saved-state.ts';
 import { hostState } from '../../saved-state.ts';
 import {
   amendResults,
-  block,
   type Check,
   type CheckContext,
-  type CheckIssue,
   checkFactory,
   checkOn,
   combineChecks,
-  inconclusive,
   mandatory,
   mandatoryCheck,
   predictable,
-  unchecked,
-  warn,
-  withCommands,
 } from '../check.ts';
 import { checkHostFacts, isWeaveStopped, lookUpHost, withoutLeftOutHosts } from '../host-lookup.ts';
+import { block, type CheckIssue, inconclusive, unchecked, warn, withCommands } from '../result.ts';
 
 // Checks around a stop, start or reboot. Weave runs in a Docker container that a systemd unit launches, and either can
 // be up without the other. A unit's `load`, `active` and `enabled` are systemd's own words for its state. A plan can

@@ -31,20 +31,13 @@ import type { SavedState } from '../../saved-state.ts';
 import { changeState } from '../../saved-state.ts';
 import { wrongRangeReason } from '../addresses/range.ts';
 import {
-  block,
   type Check,
   type CheckContext,
-  type CheckIssue,
   checkOn,
-  inconclusive,
   mandatory,
-  mergeIssues,
   predictable,
   readsOn,
-  uncheckedFor,
-  warn,
   warningsAs,
-  warnOfGap,
 } from '../check.ts';
 import {
   type CheckedHost,
@@ -54,6 +47,8 @@ import {
   UNKNOWN_HOST,
   unreadableHostIssue,
 } from '../host-lookup.ts';
+import { mergeIssues, uncheckedFor } from '../merge-results.ts';
+import { block, type CheckIssue, inconclusive, warn, warnOfGap } from '../result.ts';
 import { endsAfterLaunch } from './service.ts';
 
 // Checks that predict whether weave will start on a host. An `Obstacle` is a reason why it would not, with a remedy.

@@ -3,19 +3,11 @@ import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  type CheckIssue,
-  checkOn,
-  mandatoryCheckOn,
-  mergeIssues,
-  missingHosts,
-  passesIf,
-} from '../check.ts';
+import { type Check, type CheckContext, checkOn, mandatoryCheckOn, passesIf } from '../check.ts';
 import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead, withoutLeftOutHosts } from '../host-lookup.ts';
 import { adviceIfSeen, describeMove } from '../membership/absent-peer.ts';
+import { mergeIssues } from '../merge-results.ts';
+import { block, type CheckIssue, missingHosts } from '../result.ts';
 
 // Checks for a restart of all peers at the same time.
 

@@ -21,19 +21,10 @@ import {
 } from '../../../host/startup/obstacle.ts';
 import { launchVariable } from '../../../host/startup/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../../host/upgrade-facts.ts';
-import {
-  block,
-  type Check,
-  type CheckContext,
-  check,
-  checkOn,
-  inconclusive,
-  mandatory,
-  readsOn,
-  warn,
-} from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, mandatory, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { peerCheck } from '../reports.ts';
+import { block, inconclusive, warn } from '../result.ts';
 import { checkObstacles, IPTABLES_CHECK } from './start.ts';
 
 // Checks for an upgrade. A release of weave is a shell script, and the Docker images that this script starts. A host

@@ -1,4 +1,5 @@
-import { type Check, type CheckContext, check, warn } from '../../checks/check.ts';
+import { type Check, type CheckContext, check } from '../../checks/check.ts';
+import { warn } from '../../checks/result.ts';
 import type { NewPassword } from './password.ts';
 
 /** Warns if a resumed change is about to write a generated password in place of the one that a person chose. */

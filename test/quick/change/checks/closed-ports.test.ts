@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { resultTexts, runChecks } from '../../../../source/change/checks/check.ts';
+import { resultTexts } from '../../../../source/change/checks/result.ts';
+import { runChecks } from '../../../../source/change/checks/run-checks.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { probeOptionsFor } from '../../../../source/change/steps/reads.ts';
 import type { PortReachability } from '../../../../source/host/host-facts.ts';

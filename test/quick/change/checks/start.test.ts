@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type CheckContext, runChecks } from '../../../../source/change/checks/check.ts';
+import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { launchesLikeSource } from '../../../../source/change/checks/config/unit-files.ts';
+import { runChecks } from '../../../../source/change/checks/run-checks.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { commandOf, stepDiff } from '../../../../source/change/steps/step.ts';

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { type CheckContext, resultTexts, runChecks } from '../../../../source/change/checks/check.ts';
+import type { CheckContext } from '../../../../source/change/checks/check.ts';
+import { resultTexts } from '../../../../source/change/checks/result.ts';
+import { runChecks } from '../../../../source/change/checks/run-checks.ts';
 import type { Step } from '../../../../source/change/steps/step.ts';
 import { buildView } from '../../../../source/cluster/build-view.ts';
 import { renderForView } from '../../../../source/cluster/describe/names.ts';

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { hostRef, type Message, msg } from '../../../../source/base/text/message.ts';
-import type { CheckRecord } from '../../../../source/change/checks/check.ts';
-import { acceptedText, mergeIssues, warn, warnUnless } from '../../../../source/change/checks/check.ts';
 import { warnOfHiddenContent } from '../../../../source/change/checks/config/copied-files.ts';
+import { mergeIssues } from '../../../../source/change/checks/merge-results.ts';
+import type { CheckRecord } from '../../../../source/change/checks/result.ts';
+import { acceptedText, warn, warnUnless } from '../../../../source/change/checks/result.ts';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { groupWarnings } from '../../../../source/change/describe/warnings.ts';
-import { currentUnresolvedChecks } from '../../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks } from '../../../../source/change/engine/preconditions.ts';
 import { loggedAcceptances } from '../../../../source/change/history/acceptances.ts';
 import { fileDiff } from '../../../../source/host/files/file-diff.ts';
 import { redactEnvironmentFile } from '../../../../source/host/files/redaction.ts';

@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../../source/base/text/secret.ts';
-import type { Check, CheckLevel } from '../../../../source/change/checks/check.ts';
-import { readsOn, warn, withCommands } from '../../../../source/change/checks/check.ts';
+import type { Check } from '../../../../source/change/checks/check.ts';
+import { readsOn } from '../../../../source/change/checks/check.ts';
+import type { CheckLevel } from '../../../../source/change/checks/result.ts';
+import { warn, withCommands } from '../../../../source/change/checks/result.ts';
 import { openPlan, openRun, resumeRun } from '../../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../../source/change/engine/run.ts';
 import { maxContextAge } from '../../../../source/change/engine/step-readings.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planPage } from '../../../../source/change/describe/plan.ts';
-import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import { resumeRun } from '../../../../source/change/engine/open-run.ts';
+import { stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import { revealInput } from '../../../../source/remote/command.ts';
 import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import {

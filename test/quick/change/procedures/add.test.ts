@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../../source/change/build-procedure.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import { isLeftOut } from '../../../../source/change/engine/absence.ts';
-import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import { procedures } from '../../../../source/change/procedures/index.ts';
 import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { revealInput } from '../../../../source/remote/command.ts';

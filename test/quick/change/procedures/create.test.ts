@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../../source/change/build-procedure.ts';
 import { isLeftOut } from '../../../../source/change/engine/absence.ts';
-import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { procedures } from '../../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';

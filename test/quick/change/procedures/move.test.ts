@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../../../source/base/text/usage-problem.ts';
-import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import { moveParams, storeMove } from '../../../../source/change/procedures/params/move.ts';
 import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
-import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import { stoppedHost } from '../../../support/cluster/host-facts.ts';
 import {
   fileOf,

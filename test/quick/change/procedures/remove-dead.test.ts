@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
-import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { UNREPORTED } from '../../../../source/host/facts/known.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';

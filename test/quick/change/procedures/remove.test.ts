@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../../source/base/text/render.ts';
-import { type CheckRecord, runChecks } from '../../../../source/change/checks/check.ts';
+import type { CheckRecord } from '../../../../source/change/checks/result.ts';
+import { runChecks } from '../../../../source/change/checks/run-checks.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
-import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { runPreconditions, stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import { removalState, type SavedState } from '../../../../source/change/saved-state.ts';
 import { captureConnectTargets, connectTargetsForPeer } from '../../../../source/change/steps/peer-lists.ts';
 import { container, containersOf } from '../../../support/cluster/containers.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
-import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { revealInput } from '../../../../source/remote/command.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../../source/base/text/render.ts';
-import { block, withReads } from '../../../../source/change/checks/check.ts';
+import { withReads } from '../../../../source/change/checks/check.ts';
+import { block } from '../../../../source/change/checks/result.ts';
 import { openRun } from '../../../../source/change/engine/open-run.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { checkStep, type Step, step } from '../../../../source/change/steps/step.ts';
