@@ -25,6 +25,11 @@ const schedules = {
     'majority:check:rm:host:compose:slow:relapses',
     '100s restart-all anna; 90s crash-replica kv h1 40s',
   ],
+  'has --rm, and crashes just before the first stop, which is of its own peer': [
+    3,
+    'majority:check:rm',
+    `${ALL}; seen:stop#1+0.1s crash-replica kv h1 900s`,
+  ],
   'is out already': [3, 'majority:check', '1s hang-replica kv h1 900s; 20s remove anna h2'],
 };
 

@@ -15,7 +15,7 @@ import {
   savedBaseline,
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
-import { saveDecision } from './decisions.ts';
+import { isAccepted, saveDecision } from './decisions.ts';
 import { saveDowntimes } from './downtimes.ts';
 import { endedState } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
@@ -58,9 +58,14 @@ function asOwed(application: Application): Application {
 function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline): readonly Application[] {
   const compared = compareOn(context, id);
   const missing = compared.filter((one) => isAbsence(one.verdict) && !isOver(one));
-  const carried = missing.flatMap(({ application, verdict: { state } }) => {
+  const carried = missing.flatMap(({ application, current, verdict: { state } }) => {
     if (state === 'unknown' || state === 'unproved') return application;
-    return backAt === NEVER_STOPPED ? [] : asOwed(application);
+    // What fails before the first stop is not the change's debt, but a deleted container shows in no later reading.
+    const isTraceless =
+      isContainer(application) &&
+      !current &&
+      !isAccepted(context.saved, { host: id, name: application.name });
+    return backAt !== NEVER_STOPPED || isTraceless ? asOwed(application) : [];
   });
   // Restarts that the outage has caused make no crash loop.
   const back = new Set(
