@@ -12,7 +12,7 @@ import {
 } from './disguise.ts';
 import { container } from './docker.ts';
 import { defineFact } from './fact.ts';
-import { knownFact, unknownFact } from './known.ts';
+import { knownFact, UNREPORTED, unknownFact } from './known.ts';
 
 /** The words of the probe about how a container is attached and restarted. */
 const STATE_WORD =
@@ -62,5 +62,15 @@ export const containerNames = defineFact<true>({
   fields: { names: drop },
   example: [],
   read: () => unknownFact("weave's control port did not answer", 'failed'),
+  ifSilent: () => knownFact(true),
+});
+
+/** That Docker has told the name servers and the failed starts of the containers, which are listed with those. */
+export const containerDetails = defineFact<true>({
+  subject: 'details',
+  readWhen: 'always',
+  fields: { 'container-details': drop },
+  example: [],
+  read: () => UNREPORTED,
   ifSilent: () => knownFact(true),
 });

@@ -1,7 +1,7 @@
 import type { ProbeFields } from '../probe-fields.ts';
 import { applications } from './applications.ts';
 import { clock } from './clock.ts';
-import { containerNames, containers } from './containers.ts';
+import { containerDetails, containerNames, containers } from './containers.ts';
 import { disk, protectedFiles, shortages } from './disk.ts';
 import { container, docker, images, leftovers } from './docker.ts';
 import { type Fact, readFact } from './fact.ts';
@@ -32,6 +32,7 @@ export const factTable = {
   conntrack,
   leftBridge,
   containerNames,
+  containerDetails,
   scriptVersion,
   failureLog,
   running,

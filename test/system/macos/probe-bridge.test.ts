@@ -71,6 +71,7 @@ const read = ({
   if (answer.kind !== 'facts') throw new Error(answer.why);
   const { containers } = answer.facts;
   return {
+    facts: answer.facts,
     path: trafficPathOf(answer.facts),
     containers,
     list: containers.known ? containers.value : null,
@@ -703,6 +704,20 @@ describe('what keeps containers off the network', () => {
       ['c', undefined],
     ]);
     expect(stdout).not.toContain('hunter2');
+  });
+
+  it.each([
+    ['has a gap if Docker runs out of time', 'exit 124', false],
+    ['has a gap if Docker fails', 'echo dial unix: no such file or directory >&2; exit 1', false],
+    ['has no gap if a container has vanished', 'echo Error: No such container: a >&2; exit 1', true],
+    ['has no gap if the second try works', '[ -e {}/tried ] || { : >{}/tried; exit 124; }', true],
+  ])('%s', (_, answer, known) => {
+    const { facts, stdout } = read({
+      running: [router, data, `${short('a')} a "sh" Exited (128) 1 hour ago on=weave`],
+      docker: `*State.Error*) ${answer} ;;`,
+    });
+    expect([facts.containers.known, facts.containerDetails.known]).toEqual([true, known]);
+    expect(stdout).not.toContain('failed-container');
   });
 
   it('reads the name servers of a container, and where the host listens for lookups', () => {
