@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { failureReporter } from './test/support/runner/failure-reporter.ts';
 import { skipReporter } from './test/support/runner/skip-reporter.ts';
 
 // A test's folder decides when it runs. See docs/development/ci.md.
@@ -52,7 +53,7 @@ export default defineConfig({
     },
   ],
   test: {
-    reporters: ['default', skipReporter],
+    reporters: ['default', skipReporter, failureReporter],
     // No code is hot for long enough to repay V8's last compiler tier.
     execArgv: ['--no-turbofan'],
     exclude: isSample ? [testsIn('**/full')] : [],

@@ -4,8 +4,11 @@ set -euo pipefail
 
 declare -A needs=() commands=() results=()
 steps=() chosen=() times=() problems=()
-# The folders to remove at the end.
-temporary=()
+# The file in which a step names its tests that have failed.
+FAILED_TESTS=$(mktemp)
+export FAILED_TESTS
+# What to remove at the end.
+temporary=("$FAILED_TESTS")
 # The folder in which each step that has passed leaves its time. Empty if nothing is remembered.
 passed_dir=
 
@@ -49,6 +52,7 @@ run_once() {
   done
   printf '\n== %s, after %d s\n' "$name" "$SECONDS"
   began=$SECONDS
+  : >"$FAILED_TESTS"
   set +e
   (set -e; eval "${commands[$name]}")
   code=$?
@@ -61,6 +65,7 @@ run_once() {
   fi
   results[$name]=failed
   problems+=("$name failed with exit code $code.")
+  [ ! -s "$FAILED_TESTS" ] || problems+=("$(sed 's/^/  /; 20q' "$FAILED_TESTS")")
 }
 
 # Prints the time by step and all failures, also after an interruption.

@@ -61,6 +61,16 @@ describe('the steps of CI', needs('Linux'), () => {
     });
   });
 
+  it('name the tests that have failed below their own step', () => {
+    const script = STAND_INS.replace('echo ran first half', 'echo a.test.ts >>"$FAILED_TESTS"');
+    expect(run([], script).problems?.slice(0, 4)).toEqual([
+      'halfway failed with exit code 7.',
+      '  a.test.ts',
+      'broken-tools failed with exit code 1.',
+      'needy did not run, because it needs broken-tools.',
+    ]);
+  });
+
   it('can be named by their group', () => {
     const script = STAND_INS.replace('step one', 'step real/one').replace('step two', 'step real/two');
     expect(run(['real'], script).ran).toEqual(['tools', 'one  word', 'two']);

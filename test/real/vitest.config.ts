@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import usual from '../../vitest.config.ts';
+import { failureReporter } from '../support/runner/failure-reporter.ts';
 
 /** The tests on real clusters. Their files don't end in `.test.ts`, so no other command starts a lab. */
 export default defineConfig({
@@ -7,7 +8,7 @@ export default defineConfig({
   test: {
     include: ['test/real/*.real.ts'],
     globalSetup: 'test/support/runner/build-programs.ts',
-    reporters: ['verbose'],
+    reporters: ['verbose', failureReporter],
     disableConsoleIntercept: true,
     fileParallelism: false,
     maxConcurrency: Number(process.env.LABS ?? 1),

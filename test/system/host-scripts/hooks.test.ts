@@ -227,8 +227,6 @@ describe('a drain ahead of the stop', () => {
   it('is taken back by the host when the lease ends', async () => {
     const { lease, read } = await openDrained();
     lease.kill();
-    await expect
-      .poll(() => [read('calls'), read('after-start-owed')], { timeout: 30_000 })
-      .toEqual(['drain back', null]);
+    await expect.poll(() => [read('calls'), read('after-start-owed')]).toEqual(['drain back', null]);
   });
 });
