@@ -22,6 +22,7 @@ import {
   addDisplayOptions,
   type CommandLine,
   type CommonOptions,
+  formatCommandLine,
   numberParser,
   speedOption,
 } from './options.ts';
@@ -107,11 +108,16 @@ const runDemo = async (options: Options): Promise<number> => {
     if (!options.clusters)
       return await openConsole(await load(), terminal, { faults: child.faults, clusterOptions: null });
     const { openOverview } = await import('./console/open-overview.ts');
-    return await openOverview(requireClusters({ config: child.config }), terminal, async ({ name }) => ({
-      cluster: await load(name),
-      faults: faultsOfCluster(child.faults, name),
-      clusterOptions: null,
-    }));
+    return await openOverview(
+      requireClusters({ config: child.config }),
+      terminal,
+      async ({ name }) => ({
+        cluster: await load(name),
+        faults: faultsOfCluster(child.faults, name),
+        clusterOptions: null,
+      }),
+      formatCommandLine(['status', '--all'], { config: child.config }),
+    );
   } finally {
     await child.stop();
   }

@@ -33,7 +33,8 @@ export const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: R
 const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): readonly string[] => {
   const { action } = step;
   if (action.kind === 'check-only') return ['Nothing runs: this step only checks.'];
-  if (action.kind === 'human') return [`By hand: ${render(action.instruction)}`];
+  if (action.kind === 'human')
+    return [`By hand: ${render(action.instruction, { clusterOptions: context.view.naming })}`];
   const commands = stepCommands(step, context);
   if (commands.length === 0)
     return [`Not known yet: it depends on what ${stepHosts(step).join(' ')} says then.`];

@@ -49,7 +49,8 @@ const openSeveral = async (
       clusterOptions: resumeOptions(entryOptions),
     };
   };
-  return openOverview(config, terminal, load, initialCluster);
+  const statusCommand = formatCommandLine(['status', '--all'], { config: options.config });
+  return openOverview(config, terminal, load, statusCommand, initialCluster);
 };
 
 /** A word that isn't a command. `similar` lists the commands that resemble it, and is empty if none does. */

@@ -34,6 +34,7 @@ export const openOverview = async (
   { entries }: ConfigEntries,
   terminal: Terminal,
   load: (entry: ConfigEntry) => Promise<Loaded>,
+  statusCommand: string,
   first?: Loaded,
 ): Promise<number> => {
   const watch = (loaded: Loaded) => watchCluster(loaded.cluster, loaded);
@@ -55,7 +56,7 @@ export const openOverview = async (
   let started: Overview | undefined;
   /** Returns the overview. The first call connects to all clusters. */
   const overview = () => {
-    started ??= createOverview(new Map(entries.map((entry) => [entry.name, start(entry)])));
+    started ??= createOverview(new Map(entries.map((entry) => [entry.name, start(entry)])), statusCommand);
     return started;
   };
   if (first === undefined) overview();

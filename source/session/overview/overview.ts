@@ -26,6 +26,8 @@ export type OverviewSource = {
 export type OverviewRow = ClusterSummary & {
   /** False while its ssh_config is being read, and if its config is wrong. */
   readonly canOpen: boolean;
+  /** The command that prints all that is wrong with a cluster which can't be opened. */
+  readonly statusCommand?: string;
   readonly isReadOnly: boolean;
   /** The colour of its name in the config. */
   readonly color: string | null;
@@ -117,7 +119,10 @@ const followCluster = (
  * Creates the overview of these clusters, by their names in the order of the config. Each promise gives the cluster, or
  * the message that says why it can't be used. The overview has no timers, so it ends when their sessions are stopped.
  */
-export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSource | string>>): Overview => {
+export const createOverview = (
+  sources: ReadonlyMap<string, Promise<OverviewSource | string>>,
+  statusCommand?: string,
+): Overview => {
   const { subscribe, emit } = createEmitter();
   const clusters = new Map<string, ReturnType<typeof followCluster>>();
   const problems = new Map<string, string>();
@@ -141,7 +146,7 @@ export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSour
     if (cluster !== undefined) return cluster.row();
     const problem = problems.get(name);
     const summary = problem === undefined ? summarizePending(name) : summarizeProblem(name, problem);
-    return { ...summary, canOpen: false, isReadOnly: false, color: null };
+    return { ...summary, canOpen: false, statusCommand, isReadOnly: false, color: null };
   };
   let last = { rows: [] as readonly OverviewRow[], text: '' };
   return {

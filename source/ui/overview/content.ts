@@ -142,7 +142,7 @@ const detailPanes = (row: OverviewRow | undefined, columns: number, room: number
   const hasSidePane = columns >= wideColumns && peers.length > 0;
   const sideWidth = hasSidePane ? Math.floor(usableWidth(columns) * 0.45) : 0;
   const width = usableWidth(columns) - sideWidth;
-  const howToSeeAll = row.canOpen ? 'Enter' : 'weave-console status --all';
+  const howToSeeAll = row.statusCommand ?? 'Enter';
   const fitted = (lines: readonly Line[]) => firstLines(lines, room - frameHeight, howToSeeAll);
   const details = detailLines(row, textWidth(width));
   const { tone } = row.headline;
