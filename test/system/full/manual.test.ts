@@ -30,10 +30,7 @@ const scenarios: Readonly<Record<string, ScenarioName>> = {
 
 /** Puts the demo's hosts in the place of those of the manual's cluster. */
 const inDemo = (text: string): string =>
-  text
-    .replace(/\bweb(?=\d)/g, 'h')
-    .replaceAll('10.0.0.', '127.77.0.')
-    .replaceAll('10.0.1.', '127.78.0.');
+  text.replaceAll('10.0.0.', '127.77.0.').replaceAll('10.0.1.', '127.78.0.');
 
 /** Returns the arguments to run. A change needs a terminal, so its plan stands for it, or the check of its saved plan. */
 const argumentsOf = ({ args }: Example, folder: string): readonly string[] => [
