@@ -1,24 +1,17 @@
 import { parseArgs } from 'node:util';
 
-export const partNames = [
-  'grid',
-  'refresh',
-  'start',
-  'keys',
-  'idle',
-  'growth',
-  'changes',
-  'footprint',
-  'add-growth',
-] as const;
+/** The parts whose tables are in docs/performance.md. */
+const usualParts = ['grid', 'refresh', 'idle', 'growth', 'changes', 'footprint'] as const;
+const otherParts = ['start', 'keys', 'add-growth'] as const;
+const partNames = [...usualParts, ...otherParts];
 export type PartName = (typeof partNames)[number];
 
 export const usage = `Usage: npm run bench -- [PART...] [--write | --quick] [--earlier FILE] [--rounds N] [--json FILE]
 
-  PART            ${partNames.join(', ')}; by default all
+  PART            by default ${usualParts.join(', ')}; also ${otherParts.join(', ')}
   --write         update docs/performance.md if all parts succeed; it takes no PART
   --quick         few samples of small clusters, to try the bench itself
-  --earlier FILE  dist/cli.js of an earlier build, to compare with in grid, changes and footprint
+  --earlier FILE  dist/cli.js of an earlier build, to compare with in grid, growth, changes and footprint
   --rounds N      how often each contestant of a comparison runs; by default 3
   --json FILE     write every single value there
 `;
@@ -43,7 +36,7 @@ export const parseOptions = (args: readonly string[]) => {
       return null;
     const rounds = Number(values.rounds ?? (values.quick ? 1 : 3));
     if (!Number.isInteger(rounds) || rounds < 1) return null;
-    return { ...values, rounds, parts: positionals.length > 0 ? positionals : partNames };
+    return { ...values, rounds, parts: positionals.length > 0 ? positionals : usualParts };
   } catch {
     return null;
   }

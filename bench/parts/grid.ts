@@ -4,19 +4,16 @@ import { isFullGrid, isHealthy } from '../screen-signs.ts';
 import type { Site } from '../site/site.ts';
 import { each, inTurns, median } from '../stats.ts';
 import { requireTools, timeBareLogins, timeTool, tools } from '../tools.ts';
-import type { Bench, Part } from './part.ts';
+import { type Bench, type Part, startOf } from './part.ts';
 
 /** A console is quick and its times vary, so it starts several times for each run of the other tools. */
 const STARTS_PER_ROUND = 3;
 
 const compare = async (site: Site, { builds, rounds }: Bench) => {
-  const consoles = builds.flatMap(({ name, program }, index) => {
-    const env = { XDG_CACHE_HOME: `${site.folder}/cache-${index}` };
-    return [
-      { name, measure: () => timeUntil(site, isFullGrid, { program, env }) },
-      { name: `${name}, until healthy`, measure: () => timeUntil(site, isHealthy, { program, env }) },
-    ];
-  });
+  const consoles = builds.flatMap((build) => [
+    { name: build.name, measure: () => timeUntil(site, isFullGrid, startOf(site, build)) },
+    { name: `${build.name}, until healthy`, measure: () => timeUntil(site, isHealthy, startOf(site, build)) },
+  ]);
   // One use leaves the compiled code.
   await inTurns(1, consoles);
   return inTurns(rounds, [

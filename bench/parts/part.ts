@@ -17,3 +17,9 @@ export type Bench = {
 
 /** A part of the bench. It returns every single value, and the Markdown that shows them. */
 export type Part = (bench: Bench) => Promise<{ readonly values: unknown; readonly text: string }>;
+
+/** Gives each build its own cache of compiled code. */
+export const startOf = (site: Site, { name, program }: Build) => ({
+  program,
+  env: { XDG_CACHE_HOME: `${site.folder}/cache-${name.replace(/\W/g, '')}` },
+});
