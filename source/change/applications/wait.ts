@@ -123,22 +123,24 @@ export const WHOLE_LIST = '*';
 export const describePartialList = (id: HostAddress): Message =>
   msg`Whether the containers on ${hostRef(id)} came back is not known. Check with weave ps there.`;
 
-export const nothingIsGone = (watch: Watch): Check =>
-  check('containers-back', 'No container is missing', (context) =>
-    mergeIssues(
-      watch.hostsIn(context).flatMap((id) => {
+/** Of the hosts in `listedIn` that the watch leaves out, it asks only about deletions. */
+export const nothingIsGone = (watch: Watch, listedIn = watch.hostsIn): Check =>
+  check('containers-back', 'No container is missing', (context) => {
+    const watched = watch.hostsIn(context);
+    return mergeIssues(
+      listedIn(context).flatMap((id) => {
         const asked = findMissing(context, id).filter(({ response }) => response === 'ask');
         const { lost = [], deleted = [] } = Object.groupBy(asked, ({ verdict }) => verdict.state);
         const isPartial =
           savedBaseline(context.saved, id)?.isPartial && !isWaived(context.saved, id, WHOLE_LIST);
         return [
-          lossIssue(context, id, lost, watch),
+          watched.includes(id) ? lossIssue(context, id, lost, watch) : null,
           deletionIssue(context, id, deleted, watch),
           isPartial ? warn(describePartialList(id)) : null,
         ];
       }),
-    ),
-  );
+    );
+  });
 
 /** Returns, as saved state, the decision to go on without these. One that seems well still warns if it fails later. */
 export const waiveApplications = (saved: SavedState, awaited: readonly AwaitedApplication[]): SavedState => ({

@@ -104,7 +104,7 @@ function guarding(stop: Step, site: Site): Step {
     ? []
     : [
         applicationsAreBack(saved, { ...site, hostsIn: awaited }),
-        nothingIsGone({ ...site, hostsIn: listed }),
+        nothingIsGone({ ...site, hostsIn: awaited }, listed),
       ];
   return {
     ...savingBefore(stop, guard.accept),
