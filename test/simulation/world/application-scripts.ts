@@ -36,6 +36,7 @@ export async function applicationFields(machine: Machine, stateDir = ''): Promis
       state === 'failed' && startError ? `unit-error ${unit} ${startError}` : [],
     ),
     ...(dockerRuns ? listContainers(machine) : []).flatMap((one) => {
+      if (one.name === 'weave') return [];
       const line = findDockerContainer(machine, one.id)?.stateLine ?? containerStateLine(one, machine);
       const [state, traits = ''] = line.split(' | ');
       return [

@@ -10,10 +10,12 @@ import { runWorkload } from '../../../source/demo/workload.ts';
 import { allFacts } from '../../../source/host/facts/table.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import * as connection from '../../../source/remote/connection.ts';
+import { debtFile, formatOccasion } from '../../../source/remote/hooks.ts';
 import { outcomeInJob, outcomeOfPart } from '../../../source/remote/job.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
 import { additionsFile, unitsFile } from '../../../source/remote/restore.ts';
+import { typedAction } from '../../../source/remote/revive.ts';
 import { parseStamps } from '../../../source/remote/stamps.ts';
 import { parseDrops } from '../../../source/remote/trace.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
@@ -142,6 +144,9 @@ const helpers: readonly unknown[] = [
   unit.needsOfNewUnit,
   additionsFile,
   unitsFile,
+  debtFile,
+  formatOccasion,
+  typedAction,
   weave.isPeerName,
   weave.isWeaveAddress,
   weave.requirePeerName,
@@ -152,15 +157,20 @@ const helpers: readonly unknown[] = [
 
 /** Commands whose answers on real hosts are not recorded yet. `npm run test:real` sends most of them to real hosts. */
 const commandsNotRecordedYet = [
+  'afterStartCommand',
+  'drainCommand',
   'installScript',
   'jobCommand',
   'keepList',
   'keepingAdditions',
   'keepingUnits',
+  'putBackCommand',
   'readLinkLogCommand',
   'readNoticeCommand',
   'readStampsCommand',
   'restoreApplications',
+  'reviveContainers',
+  'withHooksAround',
 ];
 
 it('the recorded tour has every other command of the console', async () => {

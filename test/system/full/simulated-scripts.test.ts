@@ -5,15 +5,23 @@ import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Result } from '../../../source/demo/programs/command.ts';
 import { releaseImages } from '../../../source/demo/releases.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
-import { runReplica } from '../../../source/demo/workload.ts';
+import { runReplica, runWorkload } from '../../../source/demo/workload.ts';
 import { systemClock } from '../../../source/disk/clock.ts';
 import { allFacts } from '../../../source/host/facts/table.ts';
+import { HOOKS_FOLDER, readHookFacts } from '../../../source/host/hooks.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
+import { ProbeFields } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { downloadUrl } from '../../../source/host/release.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
+import {
+  afterStartCommand,
+  drainCommand,
+  putBackCommand,
+  withHooksAround,
+} from '../../../source/remote/hooks.ts';
 import { JOB_NAME, jobCommand } from '../../../source/remote/job.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
@@ -21,6 +29,7 @@ import { readLockCommand } from '../../../source/remote/lock/read.ts';
 import { type ExpectedRecord, removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { keepingUnits, restoreApplications } from '../../../source/remote/restore.ts';
+import { reviveContainers } from '../../../source/remote/revive.ts';
 import { unitTakeOver } from '../../../source/remote/take-over.ts';
 import {
   addTombstone,
@@ -34,6 +43,7 @@ import * as weave from '../../../source/remote/weave.ts';
 import { createFleet } from '../../../source/ssh/fleet.ts';
 import { changeScripts } from '../../simulation/world/change-scripts.ts';
 import { isModelled } from '../../simulation/world/example-answers.ts';
+import { installHook } from '../../simulation/world/hook-scripts.ts';
 import { Host } from '../../simulation/world/host.ts';
 import { sha256 } from '../../simulation/world/programs.ts';
 import { inventoryAt } from '../../support/change/change-console.ts';
@@ -49,6 +59,7 @@ const LOCAL = [
   'tools',
   'dockerPath',
   'startedAt',
+  'stoppedAt',
   'exit',
   'activeAt',
   'inactiveAt',
@@ -103,16 +114,17 @@ const upgradeTour = (peer: HostConfig): readonly Command[] => {
 };
 
 const changeTour = async (by: 'script' | 'model') => {
-  const { testbed, peer, machine, run } = await openSite(by);
+  const { testbed, peer, machine, run, lease } = await openSite(by);
   const { files, host } = machine;
   const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
   const plain = (key: string, value: unknown) => {
     if (LOCAL.includes(key)) return undefined;
     if (key === 'stoppedIds' && Array.isArray(value)) return value.toSorted();
     if (key === 'images' && isKnown(value) && Array.isArray(value.value)) return value.value.toSorted();
-    // The model has its own digests of the unit's other lines, and of the firewall.
+    // The model has its own digests of the unit's other lines, of hooks, and of the firewall.
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (key === 'parts' && Array.isArray(value)) return value.map(({ step, end }) => [step, end?.code]);
+    if (key === 'hooks' && Array.isArray(value)) return value.map(({ digest, ...hook }) => hook);
     if (key === 'rulesDigest') return value !== undefined;
     if (value instanceof Secret) return value.reveal();
     if (value instanceof Map) return Object.fromEntries(value);
@@ -203,6 +215,27 @@ const changeTour = async (by: 'script' | 'model') => {
     keepingUnits(peer, ['change one', 'if-active shop.service'], unit.unitStop(peer)),
     unit.unitStart(peer),
     restoreApplications(peer, { exposed: [], names: [], linesToKeep: [], startsUnits: true }, {}),
+  ])
+    await step(command);
+
+  runWorkload(machine.world, host, 1);
+  await step(reviveContainers(peer, [{ verb: 'start', name: host.containers.at(-1)?.name ?? '' }]));
+
+  files.folder(HOOKS_FOLDER);
+  for (const name of ['before-stop', 'after-start']) installHook(machine, name);
+  await lease('anna');
+  const { stdout } = await run(readHostCommand(peer, 'two', questions));
+  const [beforeStop, afterStart] = readHookFacts(new ProbeFields(stdout.split('\n'))).hooks.map(
+    ({ digest }) => digest,
+  );
+  const rooted = { ...peer, layout: { root: files.root } } as HostConfig;
+  const occasion = { kind: 'restart-peer', id: 'one', turn: [peer.address] };
+  for (const command of [
+    drainCommand(rooted, occasion, { beforeStop: 'changed', afterStart }),
+    drainCommand(rooted, occasion, { beforeStop, afterStart }),
+    putBackCommand(rooted, occasion, { beforeStop, afterStart }),
+    withHooksAround(rooted, occasion, { beforeStop, afterStart }, 'stays', unit.unitEnable(peer)),
+    afterStartCommand(rooted, occasion, { awaitsUnits: false }),
   ])
     await step(command);
   return seen;
