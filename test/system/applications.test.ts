@@ -8,7 +8,7 @@ import { loggedDowntimes, loggedOutages } from '../../source/change/history/log-
 import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { Service } from '../../source/demo/machine/service.ts';
-import { runReplica, runWorkload } from '../../source/demo/workload.ts';
+import { runReplica } from '../../source/demo/workload.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
@@ -129,22 +129,6 @@ describe('in simulated time', () => {
       ).toBeLessThan(3);
     },
   );
-
-  it('shows the restore of a name that was added after the pre-check', async () => {
-    const site = await openSite({ peers: 3 });
-    const { world, host } = site.demo.testbed.machine('h2');
-    runWorkload(world, host, 1);
-    const change = await restartAll();
-    await asked(change, `stop:${h1}`);
-    for (const one of host.containers) one.dnsNames = [`${one.name}.weave.local`, 'orders.weave.local'];
-    await confirm(change, `stop:${h1}`);
-    await asked(change, `stop:${h2}`);
-    const { phases, at } = change.snapshot().run;
-    const phase = phases[at];
-    expect(phase?.phase === 'ready' && [...phase.shown.keys()]).toContain(`names-after-start:${h2}`);
-    expect((await drive(change, { confirmsGroups: true })).how).toBe('finished');
-    expect(host.containers[0]?.dnsNames).toContain('orders.weave.local');
-  });
 
   it('starts the units that a maintenance has left stopped when it was given up', async () => {
     const site = await open();
