@@ -63,6 +63,7 @@ function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline)
     // What fails before the first stop is not the change's debt, but a deleted container shows in no later reading.
     const isTraceless =
       isContainer(application) &&
+      application.unit === null &&
       !current &&
       !isAccepted(context.saved, { host: id, name: application.name });
     return backAt !== NEVER_STOPPED || isTraceless ? asOwed(application) : [];
