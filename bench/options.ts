@@ -36,7 +36,8 @@ export const parseOptions = (args: readonly string[]) => {
       return null;
     const rounds = Number(values.rounds ?? (values.quick ? 1 : 3));
     if (!Number.isInteger(rounds) || rounds < 1) return null;
-    return { ...values, rounds, parts: positionals.length > 0 ? positionals : usualParts };
+    const parts: readonly PartName[] = positionals.length > 0 ? positionals : usualParts;
+    return { ...values, rounds, parts };
   } catch {
     return null;
   }
