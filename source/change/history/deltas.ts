@@ -10,13 +10,13 @@ import { loggedDowntimes } from './log-reader.ts';
 
 const isSame = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 
+/** Returns the saved state at the last step that a log has reached. */
+export const loggedNotes = (log: readonly JournalEntry[]): SavedState =>
+  Object.fromEntries(log.flatMap((entry) => (entry.kind === 'arrived' ? Object.entries(entry.notes) : [])));
+
 export function changedNotes(saved: SavedState, log: readonly JournalEntry[]): SavedState {
-  const logged = new Map(
-    log.flatMap((entry) => (entry.kind === 'arrived' ? Object.entries(entry.notes) : [])),
-  );
-  return Object.fromEntries(
-    Object.entries(saved).filter(([key, values]) => !isSame(values, logged.get(key))),
-  );
+  const logged = loggedNotes(log);
+  return Object.fromEntries(Object.entries(saved).filter(([key, values]) => !isSame(values, logged[key])));
 }
 
 /** The last entry has all downtimes, since 0.7.0 reads no others. */

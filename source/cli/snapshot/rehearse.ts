@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { rehearsalLines } from '../../change/describe/record.ts';
+import { loggedNotes } from '../../change/history/deltas.ts';
 import { isChangeKind, procedures } from '../../change/procedures/index.ts';
 import { isAddress } from '../../disk/config-schema.ts';
 import { journalFolder, listJournals, loadJournal } from '../../disk/journal.ts';
@@ -81,12 +82,10 @@ const loggedCommandWords = (log: readonly JournalEntry[]): readonly string[] => 
   const { procedure: kind = '', target, newHosts = [] } = log.find((entry) => entry.kind === 'opened') ?? {};
   if (!isChangeKind(kind)) return [];
   const { scope, params } = procedures[kind];
-  // The `notes` of an `arrived` entry are the saved state at that step, which has the change's parameters.
-  const saved = log.findLast((entry) => entry.kind === 'arrived')?.notes ?? {};
   return typedWords({
     kind,
     hosts: target && scope !== 'cluster' ? [target, ...newHosts] : [],
-    args: params?.toArguments(saved) ?? {},
+    args: params?.toArguments(loggedNotes(log)) ?? {},
   });
 };
 
