@@ -197,14 +197,18 @@ confirm_unlinked() {
   done
 }
 
-# inspect_briefly FORMAT ID...: sets $inspected to the answer of `docker inspect`, with its errors.
-# Docker doesn't answer about a container that is stopping or waits for an address. So the limit is short, there is a
-# second try, and a failure doesn't mean that Docker is slow.
+# inspect_briefly FORMAT ID...: `docker inspect` with a short time limit, whose expiry doesn't mean that Docker is slow.
+# Docker doesn't answer about a container that is stopping or waits for an address.
 inspect_briefly() {
   format=$1
   shift
+  $sudo ${timeout:+timeout $((2 * slowness))} $plain_docker inspect -f "$format" --type container "$@"
+}
+
+# inspect_details FORMAT ID...: sets $inspected to Docker's answer, with its errors. Two failures are a gap.
+inspect_details() {
   for _ in 1 2; do
-    inspected=$($sudo ${timeout:+timeout $((2 * slowness))} $plain_docker inspect -f "$format" --type container "$@" 2>&1)
+    inspected=$(inspect_briefly "$@" 2>&1)
     inspect_code=$?
     case $inspect_code:$inspected in 0:* | 1:*[Nn]'o such '[co]*) return ;; esac
   done
@@ -213,7 +217,7 @@ inspect_briefly() {
 
 # emit_name_servers ID...: prints `name-servers SERVER,... ID...` for each list of servers.
 emit_name_servers() {
-  inspect_briefly "$NAME_SERVERS_FORMAT" "$@"
+  inspect_details "$NAME_SERVERS_FORMAT" "$@"
   printf '%s\n' "$inspected" |
     awk '/^[0-9a-f]+ [^ ]+$/ { ids[$2] = ids[$2] " " substr($1, 1, 12) } END { for (servers in ids) print "= name-servers", servers ids[servers] }'
 }
@@ -221,7 +225,7 @@ emit_name_servers() {
 # emit_failures ID...: prints those that Docker could not start.
 # An error of the runtime may quote a command, so it is not printed.
 emit_failures() {
-  inspect_briefly "$FAILURE_FORMAT" "$@"
+  inspect_details "$FAILURE_FORMAT" "$@"
   printf '%s\n' "$inspected" | while read -r id policy error; do
     case $id in *[!0-9a-f]*) continue ;; esac
     case $error in
