@@ -9,6 +9,7 @@ import { buildChangeRecord, type ChangeRecord } from '../../source/change/histor
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { Service } from '../../source/demo/machine/service.ts';
 import { runReplica } from '../../source/demo/workload.ts';
+import { restartContainer, runContainer } from '../../source/demo/world/containers.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
@@ -95,6 +96,30 @@ describe('in simulated time', () => {
     change.send({ kind: 'acknowledged', check: 'newly-out' });
     expect((await drive(change, { confirmsGroups: true })).how).toBe('finished');
   });
+
+  it.each([
+    ['after the stop of its own peer', ['h1', 'h2', 'h3'], 'h1', [h1]],
+    ['after the stop of a peer without containers', ['h2', 'h3'], 'h3', [h1]],
+    ['before the stop of a peer with a replica', ['h1', 'h2', 'h3'], 'h3', []],
+  ])(
+    'asks once about a container that left weave before the first stop, %s',
+    async (_, names, on, touched) => {
+      const site = await openSite({ peers: 3 });
+      for (const name of names) {
+        const { world, host } = site.demo.testbed.machine(name);
+        runContainer(world, host, { name: 'db', method: 'attach', restartPolicy: 'always' });
+      }
+      const change = await restartAll();
+      const confirmationId = await asked(change, `stop:${h1}`);
+      const { world, host } = site.demo.testbed.machine(on);
+      for (const container of host.containers) restartContainer(world, host, container);
+      change.send({ kind: 'confirmed', confirmationId, group: true });
+      await untilShown(change, /^1 warning.*db runs without weave/s);
+      expect([h1, h2, h3].filter((id) => site.done.some((line) => line.startsWith(id)))).toEqual(touched);
+      change.send({ kind: 'acknowledged', check: 'containers-back' });
+      expect((await drive(change, { confirmsGroups: true })).how).toBe('finished');
+    },
+  );
 
   it.each([
     ['with every list and downtime', false, /^done/],

@@ -15,7 +15,7 @@ import {
   savedBaseline,
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
-import { isAccepted, saveDecision } from './decisions.ts';
+import { saveDecision } from './decisions.ts';
 import { saveDowntimes } from './downtimes.ts';
 import { endedState } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
@@ -58,15 +58,9 @@ function asOwed(application: Application): Application {
 function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline): readonly Application[] {
   const compared = compareOn(context, id);
   const missing = compared.filter((one) => isAbsence(one.verdict) && !isOver(one));
-  const carried = missing.flatMap(({ application, current, verdict: { state } }) => {
+  const carried = missing.flatMap(({ application, verdict: { state } }) => {
     if (state === 'unknown' || state === 'unproved') return application;
-    // What fails before the first stop is not the change's debt, but a deleted container shows in no later reading.
-    const isTraceless =
-      isContainer(application) &&
-      application.unit === null &&
-      !current &&
-      !isAccepted(context.saved, { host: id, name: application.name });
-    return backAt !== NEVER_STOPPED || isTraceless ? asOwed(application) : [];
+    return backAt === NEVER_STOPPED ? [] : asOwed(application);
   });
   // Restarts that the outage has caused make no crash loop.
   const back = new Set(
@@ -116,12 +110,23 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
   };
 }
 
-/** At a stop of weave. A retry keeps the list of the first attempt, whose losses a new list would hide. */
+/** Returns the failed containers that no later reading shows as such, since they are gone or only off the network. */
+const findTraceless = (context: CheckContext, id: HostAddress): readonly Application[] =>
+  compareOn(context, id).flatMap(({ application, current, verdict: { state } }) => {
+    const isGone = state === 'failed' && !current && isContainer(application) && application.unit === null;
+    return isGone || state === 'lost' ? { ...application, role: 'service' } : [];
+  });
+
+/**
+ * At a stop of weave. A retry keeps the list of the first attempt, whose losses a new list would hide. So does a
+ * first stop that has not asked about this host.
+ */
 export function captureBaseline(
   context: CheckContext,
   id: HostAddress,
   stop: Baseline['stop'],
   change: StoppingChange,
+  hasAsked: boolean,
 ): SavedState {
   const now = hostTime(context, id);
   if (now === null || isListOnHost(context.saved, id)) return {};
@@ -132,7 +137,8 @@ export function captureBaseline(
   const owed = (isOwn ? owedUnits(context, id, change) : [])
     .filter((unit) => !isBatchJob(unit))
     .map(({ name }): Application => ({ kind: 'unit', name, mark: 'owed', role: 'service' }));
-  const applications = [earlier?.applications ?? [], listApplications(workload)].reduce(
+  const unasked = hasAsked ? [] : findTraceless(context, id);
+  const applications = [unasked, earlier?.applications ?? [], listApplications(workload)].reduce(
     mergeApplications,
     owed,
   );

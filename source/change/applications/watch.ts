@@ -57,6 +57,11 @@ function hasList(context: CheckContext, id: HostAddress): boolean {
   );
 }
 
+/** The first stop may be the very cure for the applications of its `own` hosts, and may put no others at risk. */
+const asksAbout = (context: CheckContext, own: readonly HostAddress[], id: HostAddress): boolean =>
+  savedBaseline(context.saved, id)?.backAt !== NEVER_STOPPED ||
+  (!own.includes(id) && own.some((one) => hasAnythingAtStake(context, one)));
+
 function savingBefore(step: Step, save: (context: CheckContext) => SavedState): Step {
   const action = commandOf(step);
   if (action === undefined) return step;
@@ -70,7 +75,13 @@ function capturing(stop: Step, { hosts, change }: Site): Step {
   const capture = (context: CheckContext, ids: readonly HostAddress[]) =>
     saveEach(ids, (id) => {
       const kind = stop.job ? 'job' : 'open';
-      return captureBaseline(context, id, own.includes(id) ? kind : 'elsewhere', change);
+      return captureBaseline(
+        context,
+        id,
+        own.includes(id) ? kind : 'elsewhere',
+        change,
+        asksAbout(context, own, id),
+      );
     });
   const saving = savingBefore(alsoReading(stop, readsOn(own, 'applications')), (context) =>
     capture(context, [...new Set([...own, ...hosts])]),
@@ -92,13 +103,7 @@ function guarding(stop: Step, site: Site): Step {
   // A deletion leaves the list at this stop, so it is asked about even if only a later stop has anything at stake.
   const listed = (context: CheckContext) =>
     hosts.filter((id) => savedBaseline(context.saved, id)?.backAt !== null && hasList(context, id));
-  // The first restart may be the very cure for the host's own applications.
-  const awaited = (context: CheckContext) =>
-    listed(context).filter(
-      (id) =>
-        savedBaseline(context.saved, id)?.backAt !== NEVER_STOPPED ||
-        (!own.includes(id) && own.some((one) => hasAnythingAtStake(context, one))),
-    );
+  const awaited = (context: CheckContext) => listed(context).filter((id) => asksAbout(context, own, id));
   // A restart of several at once is no turn, and may be the rollback for an application that has failed.
   const waits = startsWeave(stop)
     ? []
