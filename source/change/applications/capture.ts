@@ -6,7 +6,7 @@ import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { type SavedState, saveEach } from '../saved-state.ts';
 import type { CommandAction } from '../steps/action.ts';
 import { alsoReading, alsoSaving, commandOf, hostAddresses, type Step } from '../steps/step.ts';
-import { additionsToSave, captureAdditions, namesAreKnown } from './additions/capture.ts';
+import { additionsToSave, captureAdditions, namesAreKnown, planAdditions } from './additions/capture.ts';
 import { additionsState, formatKept, NOT_CAPTURED_YET } from './additions/saved-additions.ts';
 import {
   formatUnitsToKeep,
@@ -57,9 +57,12 @@ export function keepingOnHosts(
     ...alsoReading(stop, readsOn(ids, 'names', 'applications')),
     preconditions: [...stop.preconditions, ...(unsaved.length > 0 ? [namesAreKnown(unsaved)] : [])],
     action: { ...action, saveBefore, saveOnHost, unchanged: [...(action.unchanged ?? []), EXIT_NOT_KEPT] },
-    // A unit may have started since the pre-check, and the question must show its start, too.
+    // A unit or a name may be new since the pre-check, and the question must show its return, too.
     observe: (context: CheckContext) =>
-      saveEach(ids, (id) => (hasUnits(context, id) ? unitState.write({ isPlanned: true }, id) : {})),
+      saveEach(ids, (id) => ({
+        ...(hasUnits(context, id) && unitState.write({ isPlanned: true }, id)),
+        ...planAdditions(context, id),
+      })),
   };
   return alsoSaving(keeping, (context) => saveEach(foundStopped(context, ids, change), takeFile));
 }

@@ -16,7 +16,14 @@ import {
   NO_ADDITIONS,
 } from './additions.ts';
 import { findLeftovers } from './leftovers.ts';
-import { additionsInState, additionsState, keptOnHost, saveAdditions } from './saved-additions.ts';
+import {
+  additionsInState,
+  additionsState,
+  keptOnHost,
+  NOT_CAPTURED_YET,
+  restoresAdditions,
+  saveAdditions,
+} from './saved-additions.ts';
 
 /**
  * Returns what to save before weave stops on a host; null if what is saved stays as it is. That includes what was saved
@@ -46,6 +53,13 @@ export const captureAdditions = (context: CheckContext, id: HostAddress): SavedS
     ? { ...saveAdditions(additions, id), ...additionsState.write({ isOnHost: true }, id) }
     : {};
 };
+
+/** Returns the state that plans a restore, if a stop would save anything now and none is planned yet. */
+export function planAdditions(context: CheckContext, id: HostAddress): SavedState {
+  if (restoresAdditions(context.saved, id)) return {};
+  const count = countAdditions(additionsToSave(context, id) ?? NO_ADDITIONS);
+  return count > 0 ? additionsState.write({ count: NOT_CAPTURED_YET }, id) : {};
+}
 
 /** Checks that the names of these hosts can be saved. A weave that doesn't answer has none to save. */
 export const namesAreKnown = (ids: readonly HostAddress[]): Check =>
