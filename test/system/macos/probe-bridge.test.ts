@@ -707,17 +707,28 @@ describe('what keeps containers off the network', () => {
   });
 
   it.each([
-    ['has a gap if Docker runs out of time', 'exit 124', false],
-    ['has a gap if Docker fails', 'echo dial unix: no such file or directory >&2; exit 1', false],
-    ['has no gap if a container has vanished', 'echo Error: No such container: a >&2; exit 1', true],
-    ['has no gap if the second try works', '[ -e {}/tried ] || { : >{}/tried; exit 124; }', true],
-  ])('%s', (_, answer, known) => {
+    ['has a gap if Docker runs out of time', 'exit 124', 'docker-slow'],
+    ['has a gap if Docker fails', 'echo dial unix: no such file or directory >&2; exit 1', 'inspect-failed'],
+    ['has no gap if a container has vanished', 'echo Error: No such container: a >&2; exit 1', undefined],
+    ['has no gap if the second try works', '[ -e {}/tried ] || { : >{}/tried; exit 124; }', undefined],
+  ])('%s', (_, answer, reason) => {
     const { facts, stdout } = read({
       running: [router, data, `${short('a')} a "sh" Exited (128) 1 hour ago on=weave`],
       docker: `*State.Error*) ${answer} ;;`,
     });
-    expect([facts.containers.known, facts.containerDetails.known]).toEqual([true, known]);
+    expect([facts.containers.known, facts.containerDetails.reason]).toEqual([true, reason]);
     expect(stdout).not.toContain('failed-container');
+  });
+
+  it('reads the host name of a container, which tells its own DNS name from an added one', () => {
+    const { list } = read({
+      links: [BRIDGE, ...ROUTER, link('vethwepl9@if3')],
+      running: [router, data, `${short('a')} web "/w/w sh" Up 1 hour on=bridge`],
+      files: processFiles(9, `0::/docker/${id('a')}`),
+      docker: `*Config.Hostname*) echo '${id('a')} shop.weave.local.' ;;`,
+      options: { names: true },
+    });
+    expect(list?.attached).toMatchObject([{ hostName: 'shop.weave.local' }]);
   });
 
   it('reads the name servers of a container, and where the host listens for lookups', () => {

@@ -212,7 +212,10 @@ inspect_details() {
     inspect_code=$?
     case $inspect_code:$inspected in 0:* | 1:*[Nn]'o such '[co]*) return ;; esac
   done
-  emit_unknown container-details inspect-failed "$inspect_code"
+  case $inspect_code in
+  124 | 137 | 143) emit_unknown container-details docker-slow ;;
+  *) emit_unknown container-details inspect-failed "$inspect_code" ;;
+  esac
 }
 
 # emit_name_servers ID...: prints `name-servers SERVER,... ID...` for each list of servers.
