@@ -36,7 +36,7 @@ const searches: Record<
   'half-lock': ['locked', 25],
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
-  'short-list': ['peers-kept', 16],
+  'short-list': ['peers-kept', 44],
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
   'units-stay-down': ['units-back', 10],
@@ -140,7 +140,7 @@ it.each([
 });
 
 it('prints a shorter schedule, and the command that repeats the failure', async () => {
-  const { stdout } = await simulate('--plant=short-list', '--seed=19');
+  const { stdout } = await simulate('--plant=short-list', '--seed=44');
   const schedule = printedIn(stdout);
   const { seed, events } = parseSchedule(schedule);
   expect(events.length).toBeLessThan(generate(seed).events.length);

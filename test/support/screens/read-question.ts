@@ -37,7 +37,10 @@ const mustBeSeen = ({ state: { at }, panel }: ScreenContext): readonly string[] 
         ...(panel?.lines ?? []).map(({ text }) =>
           /^[-+] *PEERS=/.test(text) ? text.replace(/^-.*|.* |"/g, '') : text,
         ),
-        ...(panel?.actions ?? []).map(({ does }) => does),
+        // These two change no host, and leave the pane if that spares the scrolling.
+        ...(panel?.actions ?? []).flatMap(({ action, does }) =>
+          ['ticket', 'cancel'].includes(action) ? [] : does,
+        ),
       ];
 
 /** Joins two pages of which the second may begin with the last lines of the first. */
