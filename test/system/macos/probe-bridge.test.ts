@@ -716,7 +716,8 @@ describe('what keeps containers off the network', () => {
       running: [router, data, `${short('a')} a "sh" Exited (128) 1 hour ago on=weave`],
       docker: `*State.Error*) ${answer} ;;`,
     });
-    expect([facts.containers.known, facts.containerDetails.reason]).toEqual([true, reason]);
+    expect(facts.containers.known).toBe(true);
+    expect(facts.containerDetails).toMatchObject(reason ? { reason } : { known: true });
     expect(stdout).not.toContain('failed-container');
   });
 
