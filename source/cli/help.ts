@@ -5,7 +5,7 @@ import { helpGroupOf, helpGroupTitles, placeInHelpGroup } from '../base/text/hel
 export const helpExamples = [
   ['weave-console ops@h1', 'open a cluster by naming one of its hosts'],
   ['weave-console add 10.0.0.16', 'add a host, one confirmed step at a time'],
-  ['weave-console plan remove web3', 'print what a removal would do'],
+  ['weave-console plan remove h3', 'print what a removal would do'],
 ] as const;
 
 type Row = readonly [term: string, description: string];
