@@ -15,9 +15,10 @@ exec_hook() {
   shift 3
   umask 022
   cd "$root/" || exit
+  # With --default-signal, the env of uutils adds RUST_SIGPIPE.
   exec $limit env $signals -i PATH="$PATH" HOME="$root/root" WEAVE_CONSOLE_HOOK="$hook" WEAVE_CONSOLE_KIND="$kind" \
     WEAVE_CONSOLE_CHANGE="$id" WEAVE_CONSOLE_HOST="$host" WEAVE_CONSOLE_TURN="$*" \
-    sh -c 'exec "$0"' "$root/etc/weave-console/hooks/$hook" </dev/null 2>&1
+    sh -c 'unset RUST_SIGPIPE; exec "$0"' "$root/etc/weave-console/hooks/$hook" </dev/null 2>&1
 }
 
 # run_hook NAME SECONDS: prints the reason `hook-begins`, the hook's last lines behind `| `, and a reason that says how it
