@@ -65,7 +65,7 @@ export const containerNames = defineFact<true>({
   ifSilent: () => knownFact(true),
 });
 
-/** That Docker has told the name servers and the failed starts of the containers, which are listed with those. */
+/** That the name servers, host names, sidecars and failed starts were read, which are listed with the containers. */
 export const containerDetails = defineFact<true>({
   subject: 'details',
   readWhen: 'always',

@@ -6,7 +6,7 @@ export const GAP_SUBJECTS = {
   docker: 'Docker',
   containers: 'containers',
   names: 'container names',
-  details: "containers' name servers and start errors",
+  details: 'details of containers',
   firewall: 'firewall',
   bridge: 'bridge',
   conntrack: 'conntrack table',

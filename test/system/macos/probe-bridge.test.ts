@@ -55,7 +55,7 @@ const read = ({
     ip: prints(...links),
     curl: `case $* in */ip) echo '${allocated}' ;; *) ${prints(...names)}\n;; esac`,
     'iptables-save': prints('*filter', `:FORWARD ${policy} [0:0]`, ...rules, 'COMMIT'),
-    docker: `case $* in\n${given.docker ?? ''}\n*'json .State'*) ${prints('{"Status":"running","Running":true} null', '- --ipalloc-range', '- 10.32.0.0/12', '- --dns-listen-address', '- 172.17.0.1:53')}\n;;\n'ps --format'*) ${prints(...running)}\n;; esac`,
+    docker: `case $* in\n${given.docker ?? ''}\n*'json .State'*) ${prints('{"Status":"running","Running":true} null', '- --ipalloc-range', '- 10.32.0.0/12', '- --dns-listen-address', '- 172.17.0.1:53')}\n;;\n'ps --format'*) ${prints(...running)}\n;;\n'ps -q') ${prints(...running.map((line) => line.slice(0, 12)))}\n;; esac`,
     ...given.stubs,
   });
   onTestFinished(host.remove);
@@ -719,6 +719,21 @@ describe('what keeps containers off the network', () => {
     expect(facts.containers.known).toBe(true);
     expect(facts.containerDetails).toMatchObject(reason ? { reason } : { known: true });
     expect(stdout).not.toContain('failed-container');
+  });
+
+  it.each<[string, Given, string | undefined]>([
+    ['host names', { docker: '*Config.Hostname*) exit 124 ;;', options: { names: true } }, 'docker-slow'],
+    ['sidecars', { docker: "*'{{.State.Pid}}'*) exit 124 ;;" }, 'docker-slow'],
+    ['the list of their ids', { docker: "'ps -q') exit 1 ;;" }, 'failed'],
+    ['the listeners for lookups', { files: { 'proc/self/stat': '1 (awk)\n' } }, 'unreadable'],
+    ['nothing', {}, undefined],
+  ])('names the gap if it fails to read %s', (_, given, reason) => {
+    const { facts } = read({
+      running: [router, data, `${short('a')} sidecar "sh" Up 1 hour on=`],
+      ...given,
+    });
+    expect(facts.containers.known).toBe(true);
+    expect(facts.containerDetails).toMatchObject(reason ? { reason } : { known: true });
   });
 
   it('reads the host name of a container, which tells its own DNS name from an added one', () => {

@@ -121,6 +121,7 @@ $1 == "@" {
   if (sub(/-known$/, "", $2)) known[$2] = 1
   next
 }
+section == "gaps" { print }
 section == "links" { read_link() }
 
 # The servers to which weaveDNS forwards: `upstream [ADDRESS...]`.

@@ -107,7 +107,7 @@ list_links_and_containers() {
     echo
     # The format in $DNS_NAMES_PATH also prints `uses-sleeve` if a connection has fallen back.
     case $names in *uses-sleeve*) list_fallback_details ;; esac
-    case $extras in *names*) echo '@ host-names'; inspect_briefly "$HOST_NAME_FORMAT" $($docker ps -q) ;; esac
+    if wants names; then list_running host-names "$HOST_NAME_FORMAT"; fi
   fi
   list_plugin_networks
   case $extras in *attached*) list_container_details ;; esac
@@ -119,12 +119,21 @@ list_links_and_containers() {
   if contains "$listing$nl" " on=$nl"; then list_namespaces; fi
 }
 
+# list_running SECTION FORMAT: prints a section with a line for each running container, and leaves these in $inspected.
+list_running() {
+  echo '@ gaps'
+  ids=$($docker ps -q) || emit_unknown container-details failed 'docker ps'
+  inspect_details "$2" $ids
+  inspected=$(printf '%s\n' "$inspected" | grep -E '^[0-9a-f]+ ')
+  printf '@ %s\n%s\n' "$1" "$inspected"
+}
+
 # Prints the process of each container, and the inode of its /proc/PID/net/dev. That inode identifies the network
 # namespace, and unlike /proc/PID/ns/net it needs no root.
 list_namespaces() {
-  processes=$(inspect_briefly "$PROCESS_FORMAT" $($docker ps -q))
-  printf '@ processes\n%s\n@ namespaces\n' "$processes"
-  set -- $(printf '%s\n' "$processes" | while read -r _ pid; do echo "$root/proc/$pid/net/dev"; done)
+  list_running processes "$PROCESS_FORMAT"
+  echo '@ namespaces'
+  set -- $(printf '%s\n' "$inspected" | while read -r _ pid; do echo "$root/proc/$pid/net/dev"; done)
   $as_root ls -i "$@"
 }
 
@@ -197,25 +206,19 @@ confirm_unlinked() {
   done
 }
 
-# inspect_briefly FORMAT ID...: `docker inspect` with a short time limit, whose expiry doesn't mean that Docker is slow.
-# Docker doesn't answer about a container that is stopping or waits for an address.
-inspect_briefly() {
-  format=$1
-  shift
-  $sudo ${timeout:+timeout $((2 * slowness))} $plain_docker inspect -f "$format" --type container "$@"
-}
-
 # inspect_details FORMAT ID...: sets $inspected to Docker's answer, with its errors. Two failures are a gap.
+# Its time limit is short, since Docker doesn't answer about a container that is stopping or waits for an address.
 inspect_details() {
+  format=$1 inspected=
+  shift
+  [ $# -gt 0 ] || return 0
   for _ in 1 2; do
-    inspected=$(inspect_briefly "$@" 2>&1)
+    inspected=$($sudo ${timeout:+timeout $((2 * slowness))} $plain_docker inspect -f "$format" --type container "$@" 2>&1)
     inspect_code=$?
     case $inspect_code:$inspected in 0:* | 1:*[Nn]'o such '[co]*) return ;; esac
   done
-  case $inspect_code in
-  124 | 137 | 143) emit_unknown container-details docker-slow ;;
-  *) emit_unknown container-details inspect-failed "$inspect_code" ;;
-  esac
+  if is_timeout "$inspect_code"; then emit_unknown container-details docker-slow
+  else emit_unknown container-details inspect-failed "$inspect_code"; fi
 }
 
 # emit_name_servers ID...: prints `name-servers SERVER,... ID...` for each list of servers.

@@ -68,6 +68,9 @@ fi
 timeout= long_timeout=
 if has timeout; then timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"; fi
 
+# is_timeout CODE: whether `timeout` has ended the command with this exit code.
+is_timeout() { case $1 in 124 | 137 | 143) return 0 ;; *) return 1 ;; esac; }
+
 # timed NAME COMMAND...: runs a command that has a time limit, and emits `timed-out NAME` if it ran out.
 # Descriptor 3 is the output of the probe.
 timed() {
@@ -75,8 +78,7 @@ timed() {
   shift
   "$@" 3>&-
   timed_code=$?
-  # These are the exit codes of a command that `timeout` has ended.
-  case $timed_code in 124 | 137 | 143) emit timed-out "$timed_name" >&3 ;; esac
+  if is_timeout "$timed_code"; then emit timed-out "$timed_name" >&3; fi
   return $timed_code
 }
 

@@ -52,8 +52,7 @@ emit_container() {
   code=$? config=$nl${state#*"$nl"}
   state=${state%%"$nl"*}
 
-  # These are the exit codes of a command that `timeout` has ended.
-  case $code in 124 | 137 | 143) emit_unknown container docker-slow; return ;; esac
+  if is_timeout "$code"; then emit_unknown container docker-slow; return; fi
   if ! wants files; then emit_docker_version & fi
   if [ "$code" = 0 ]; then emit container "$state"; emit_running_password; emit_running_arguments; return; fi
 
