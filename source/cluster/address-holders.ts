@@ -5,7 +5,7 @@ import { rangesOverlap, withoutPrefix } from '../host/address.ts';
 import { type Container, type HostContainers, hasOwnLink } from '../host/containers.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { currentContainers } from './containers.ts';
+import { currentContainers } from './containers/listing.ts';
 
 // Indexes which container or host has each IP address on the weave network, and finds addresses that are in use twice.
 // Hosts are read at different times, so an address that has just passed to another container may seem to have two.

@@ -1,7 +1,8 @@
 import { formatIpv4, ipv4Range, isSameRange, rangesOverlap, withoutPrefix } from '../host/address.ts';
 import { type AddressHolder, addressHolders } from './address-holders.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { currentContainers, type ExposedAddress, listExposed } from './containers.ts';
+import { type ExposedAddress, listExposed } from './containers/exposed.ts';
+import { currentContainers } from './containers/listing.ts';
 
 // Finds the hosts that expose only a part of their containers' subnet. Weave masquerades all that enters or leaves an
 // exposed subnet over the host's bridge. The answers then go to the host, which has no route to the rest of the subnet.

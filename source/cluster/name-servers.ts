@@ -5,7 +5,7 @@ import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { areAllHoldersKnown, holdersOf } from './address-holders.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
-import { currentContainers } from './containers.ts';
+import { currentContainers } from './containers/listing.ts';
 
 // A container keeps the DNS servers that it was created with. This file finds those that have since gone away, such as
 // weaveDNS (weave's name server for containers) after Docker's bridge got another address.

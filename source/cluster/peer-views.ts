@@ -5,7 +5,7 @@ import { stateFromReport, stateWithoutReport } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
 import { ipamStatus, type PeerName } from '../weave/peer-report.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
-import { isWaitPassing } from './containers.ts';
+import { isWaitPassing } from './containers/waits.ts';
 import type { PeerDirectory } from './identity/directory.ts';
 import type { Identities } from './identity/identities.ts';
 import type { RingVersion } from './ipam/ring.ts';

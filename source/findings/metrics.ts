@@ -2,7 +2,7 @@ import { groupsBy } from '../base/majority.ts';
 import { clean } from '../base/text/clean.ts';
 import { formatGauge, type Labels, type Sample } from '../base/text/prometheus.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
-import { currentContainerCount } from '../cluster/containers.ts';
+import { currentContainerCount } from '../cluster/containers/listing.ts';
 import { gapsWithLock } from '../cluster/gaps.ts';
 import { addressUse } from '../cluster/ipam/address-use.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';

@@ -4,7 +4,7 @@ import type { Connections } from '../../source/cli/cluster/connect.ts';
 import { earlyStatusLines, statusPage } from '../../source/cli/status/page.ts';
 import { readStatus } from '../../source/cli/status/read-status.ts';
 import { buildView } from '../../source/cluster/build-view.ts';
-import { findContainers } from '../../source/cluster/containers.ts';
+import { findContainers } from '../../source/cluster/containers/search.ts';
 import { trafficVerdict } from '../../source/cluster/traffic/traffic-test.ts';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { systemClock } from '../../source/disk/clock.ts';

@@ -6,7 +6,7 @@ import { healSplit } from '../../change/procedures/heal.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
+import { currentContainerCount, formatKnownCount } from '../../cluster/containers/listing.ts';
 import { describeUnchecked } from '../../cluster/describe/gaps.ts';
 import { withLabels } from '../../cluster/describe/labels.ts';
 import { formatHosts, viewNames } from '../../cluster/describe/names.ts';

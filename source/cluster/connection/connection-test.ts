@@ -1,6 +1,6 @@
 import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { ContainerMatch } from '../containers.ts';
+import type { ContainerMatch } from '../containers/search.ts';
 import type { DropSearch } from '../traffic/drop.ts';
 import type { ConnectionRequest } from './request.ts';
 

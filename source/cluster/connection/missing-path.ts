@@ -1,7 +1,7 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { ContainerMatch } from '../containers.ts';
+import type { ContainerMatch } from '../containers/search.ts';
 import { hostsWithFault } from '../traffic/path-faults.ts';
 import { staleFlows } from '../transport.ts';
 

@@ -5,13 +5,13 @@ import { ipv4Range, isIpv4, rangesOverlap, withoutPrefix } from '../../host/addr
 import type { HostAddress } from '../../host/inventory.ts';
 import { holdersOf } from '../address-holders.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { currentContainers } from '../containers/listing.ts';
 import {
   type ContainerMatch,
   type ContainerSearch,
-  currentContainers,
   findContainers,
   withoutWeaveDomain,
-} from '../containers.ts';
+} from '../containers/search.ts';
 import { displayName } from '../describe/peer-status.ts';
 import { describeSearchNotes } from '../describe/search-notes.ts';
 

@@ -2,14 +2,14 @@ import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { withoutPrefix } from '../../host/address.ts';
 import { describeHolders, duplicateAddresses } from '../address-holders.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import type { ExposedAddress } from '../containers/exposed.ts';
+import { describeUnstarted } from '../containers/listing.ts';
 import {
   type ContainerSearch,
   describeSearchGaps,
-  describeUnstarted,
-  type ExposedAddress,
   findExposed,
   findOffNetwork,
-} from '../containers.ts';
+} from '../containers/search.ts';
 import { renderForView } from './names.ts';
 
 /** The most sentences about single containers. A search for one letter may match thousands. */

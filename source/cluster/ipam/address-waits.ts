@@ -3,7 +3,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import { ipv4Range, rangesOverlap } from '../../host/address.ts';
 import { addressHolders } from '../address-holders.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { Wait } from '../containers.ts';
+import type { Wait } from '../containers/waits.ts';
 
 /** Whether running containers and hosts have all addresses of a subnet. Weave leaves out its first and its last. */
 export const isSubnetFull = (view: ClusterView, subnet: string | null): boolean => {

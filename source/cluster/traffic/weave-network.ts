@@ -3,7 +3,7 @@ import { knownValue } from '../../host/facts/known.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { exposedAddresses } from '../containers.ts';
+import { exposedAddresses } from '../containers/exposed.ts';
 import { findPeerNetwork } from '../members/peer-network.ts';
 import { findWeavePort } from '../weave-port.ts';
 import type { WeaveNetwork } from './exceptions.ts';

@@ -1,6 +1,6 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg, shellRef } from '../../base/text/message.ts';
-import { currentWaits, isWaitPassing } from '../../cluster/containers.ts';
+import { currentWaits, isWaitPassing } from '../../cluster/containers/waits.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeWaits, FREE_SUBNET, isSubnetFull } from '../../cluster/ipam/address-waits.ts';
 import { type FindingContext, findingAbout, type Member, type RawFinding } from '../finding.ts';

@@ -5,7 +5,7 @@ import type { ConnectionTest, Suspect } from '../../cluster/connection/connectio
 import { reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { whyHostsAreApart, whyNoPath } from '../../cluster/connection/missing-path.ts';
 import { findDnsName } from '../../cluster/connection/request.ts';
-import { describeSearchGaps, findContainers, findExposed } from '../../cluster/containers.ts';
+import { describeSearchGaps, findContainers, findExposed } from '../../cluster/containers/search.ts';
 import { findExposureBetween } from '../../cluster/exposures.ts';
 import { deadNames } from '../../cluster/traffic/dead-names.ts';
 import { bridgeMtu, currentFacts } from '../../cluster/traffic/path-faults.ts';

@@ -2,7 +2,7 @@ import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { duplicateAddresses } from '../../cluster/address-holders.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { ConnectionTest, Loss } from '../../cluster/connection/connection-test.ts';
-import { describeUnstarted } from '../../cluster/containers.ts';
+import { describeUnstarted } from '../../cluster/containers/listing.ts';
 import { describeWaits, FREE_SUBNET, isSubnetFull } from '../../cluster/ipam/address-waits.ts';
 import { describeDuplicate } from '../network/container-addresses.ts';
 import type { Diagnosis } from './diagnosis.ts';

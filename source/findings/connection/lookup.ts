@@ -4,13 +4,13 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { ConnectionTest, Lookup } from '../../cluster/connection/connection-test.ts';
 import { whyHostsAreApart } from '../../cluster/connection/missing-path.ts';
 import { type ConnectionRequest, findDnsName, findRemovedNames } from '../../cluster/connection/request.ts';
+import { currentContainers } from '../../cluster/containers/listing.ts';
 import {
   type ContainerMatch,
-  currentContainers,
   describeSearchGaps,
   findContainers,
   findOffNetwork,
-} from '../../cluster/containers.ts';
+} from '../../cluster/containers/search.ts';
 import { missingNameServers } from '../../cluster/name-servers.ts';
 import { shortName } from '../../host/address.ts';
 import { quote } from '../../remote/quote.ts';

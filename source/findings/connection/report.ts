@@ -4,7 +4,7 @@ import { describeHolders, holdersOf } from '../../cluster/address-holders.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
 import { formatTarget } from '../../cluster/connection/request.ts';
-import { findContainers } from '../../cluster/containers.ts';
+import { findContainers } from '../../cluster/containers/search.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { collectFindings, type Finding } from '../index.ts';
 import { traitsOf } from '../table.ts';

@@ -2,7 +2,7 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { Lookup } from '../../cluster/connection/connection-test.ts';
 import type { ConnectionRequest } from '../../cluster/connection/request.ts';
-import { currentContainers } from '../../cluster/containers.ts';
+import { currentContainers } from '../../cluster/containers/listing.ts';
 import { hostPart } from '../../host/address.ts';
 import type { HostDns } from '../../host/containers.ts';
 import { knownValue } from '../../host/facts/known.ts';

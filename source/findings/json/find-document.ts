@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import type { ContainerSearch } from '../../cluster/containers.ts';
-import { findExposed } from '../../cluster/containers.ts';
+import type { ContainerSearch } from '../../cluster/containers/search.ts';
+import { findExposed } from '../../cluster/containers/search.ts';
 import { findAddressOwner } from '../../cluster/ipam/address-use.ts';
 import { attachMethods } from '../../host/containers.ts';
 

@@ -1,6 +1,6 @@
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { currentContainerCount } from '../../cluster/containers.ts';
+import { currentContainerCount } from '../../cluster/containers/listing.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { listGaps } from '../../cluster/gaps.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';

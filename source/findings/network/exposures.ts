@@ -2,7 +2,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { describeHolders, holdersOf } from '../../cluster/address-holders.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { type ExposedAddress, listExposed } from '../../cluster/containers.ts';
+import { type ExposedAddress, listExposed } from '../../cluster/containers/exposed.ts';
 import {
   cutOffBy,
   type NarrowExposure,

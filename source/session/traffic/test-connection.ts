@@ -13,7 +13,8 @@ import {
   findSource,
   planConnection,
 } from '../../cluster/connection/request.ts';
-import { type ContainerMatch, findContainers, findExposingHost } from '../../cluster/containers.ts';
+import { findExposingHost } from '../../cluster/containers/exposed.ts';
+import { type ContainerMatch, findContainers } from '../../cluster/containers/search.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type ConnectionReport, reportConnection } from '../../findings/connection/report.ts';

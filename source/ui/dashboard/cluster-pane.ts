@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { formatCount, listNames, plural } from '../../base/text/formatting.ts';
 import { formatIsoMinute } from '../../change/describe/record.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { currentContainerCount } from '../../cluster/containers.ts';
+import { currentContainerCount } from '../../cluster/containers/listing.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { describePeer } from '../../cluster/describe/peer-status.ts';
 import { describeRoutes } from '../../cluster/describe/routes.ts';

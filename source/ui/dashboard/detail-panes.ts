@@ -1,6 +1,6 @@
 import { endSentence, formatCount, formatDuration, plural } from '../../base/text/formatting.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
-import { currentContainers } from '../../cluster/containers.ts';
+import { currentContainers } from '../../cluster/containers/listing.ts';
 import { displayName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
 import { hostUptime } from '../../cluster/describe/uptime.ts';
 import { countContainers } from '../../host/containers.ts';

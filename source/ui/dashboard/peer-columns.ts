@@ -1,7 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatDuration } from '../../base/text/formatting.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
+import { currentContainerCount, formatKnownCount } from '../../cluster/containers/listing.ts';
 import { describeRow, type PeerRow } from '../../cluster/describe/peer-status.ts';
 import { describeDatapath } from '../../cluster/describe/transport.ts';
 import { weaveUptime } from '../../cluster/describe/uptime.ts';

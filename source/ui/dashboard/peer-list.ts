@@ -1,6 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { type ContainerSearch, findContainers } from '../../cluster/containers.ts';
+import { type ContainerSearch, findContainers } from '../../cluster/containers/search.ts';
 import { describePeer, describeRow } from '../../cluster/describe/peer-status.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';

@@ -5,12 +5,8 @@ import {
   parseTarget,
   planConnection,
 } from '../../cluster/connection/request.ts';
-import {
-  type ContainerMatch,
-  currentContainers,
-  findContainers,
-  listContainers,
-} from '../../cluster/containers.ts';
+import { currentContainers, listContainers } from '../../cluster/containers/listing.ts';
+import { type ContainerMatch, findContainers } from '../../cluster/containers/search.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { type Screen, showScreen } from '../ui-state.ts';

@@ -1,6 +1,6 @@
 import { formatCount, formatPercent } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { formatKnownCount } from '../../cluster/containers.ts';
+import { formatKnownCount } from '../../cluster/containers/listing.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
 import { formatHosts } from '../../cluster/describe/names.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';

@@ -2,15 +2,15 @@ import { memoize } from '../../base/memoize.ts';
 import { endSentence, formatCount, plural } from '../../base/text/formatting.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import {
-  type ContainerSearch,
   currentContainers,
   describeContainerRow,
   describeUnstarted,
   foldNames,
   type ListedContainer,
   listContainers,
-  listUnstarted,
-} from '../../cluster/containers.ts';
+} from '../../cluster/containers/listing.ts';
+import type { ContainerSearch } from '../../cluster/containers/search.ts';
+import { listUnstarted } from '../../cluster/containers/waits.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { describeSearchNotes } from '../../cluster/describe/search-notes.ts';
 import { countContainers, type HostContainers } from '../../host/containers.ts';

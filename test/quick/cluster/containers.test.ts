@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeSearchGaps, findContainers } from '../../../source/cluster/containers.ts';
+import { describeSearchGaps, findContainers } from '../../../source/cluster/containers/search.ts';
 import {
   addressUse,
   describeAddressUse,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findContainers } from '../../../source/cluster/containers.ts';
+import { findContainers } from '../../../source/cluster/containers/search.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { Container } from '../../../source/host/containers.ts';
 import { currentReport } from '../../../source/host/host-state.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { planSchema } from '../../../source/change/review/plan-schema.ts';
-import { findContainers } from '../../../source/cluster/containers.ts';
+import { findContainers } from '../../../source/cluster/containers/search.ts';
 import { connectionSchema } from '../../../source/findings/json/connection-document.ts';
 import { findDocument, findSchema } from '../../../source/findings/json/find-document.ts';
 import { historySchema } from '../../../source/findings/json/history-document.ts';

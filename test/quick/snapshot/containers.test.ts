@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withPoll } from '../../../source/cli/cluster/connect.ts';
 import { replaySnapshot } from '../../../source/cli/snapshot/replay.ts';
-import { currentContainers } from '../../../source/cluster/containers.ts';
+import { currentContainers } from '../../../source/cluster/containers/listing.ts';
 import { trafficFindings } from '../../../source/findings/json/traffic-document.ts';
 import { anonymizeSnapshot } from '../../../source/snapshot/anonymize.ts';
 import { type Snapshot, snapshotText } from '../../../source/snapshot/format.ts';
