@@ -736,6 +736,14 @@ describe('what keeps containers off the network', () => {
     expect(facts.containerDetails).toMatchObject(reason ? { reason } : { known: true });
   });
 
+  it.each([
+    ['are known without a second listing', [router, data], 'exit 1', 'yes'],
+    ['are listed again if the data container was not seen', [router], 'echo weave', 'no'],
+  ])("weave's leftovers %s", (_, running, secondListing, hasVolume) => {
+    const { stdout } = read({ running, docker: `'ps -a '*) ${secondListing} ;;`, options: { names: true } });
+    expect(stdout).toContain(`= left-container yes\n= left-volume ${hasVolume}\n`);
+  });
+
   it('reads the host name of a container, which tells its own DNS name from an added one', () => {
     const { list } = read({
       links: [BRIDGE, ...ROUTER, link('vethwepl9@if3')],

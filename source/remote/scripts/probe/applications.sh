@@ -49,6 +49,7 @@ find_service() {
 
 # linked_units PROPERTIES TEXT: prints the units that these properties name in the output of `systemctl show`.
 linked_units() {
+  [ -n "$1" ] && [ -n "$2" ] || return 0
   # systemctl quotes a name that has a backslash.
   printf '%s\n' "$2" | sed -n -E "/^($1)=/{s///;s/\"//g;s/\\\\\\\\/\\\\/g;p;}"
 }
@@ -87,13 +88,13 @@ walk_units() {
 # to what the stopping ones need, and to the failed services.
 read_related_units() {
   seen=' ' related=
-  walk_units None "$unit" || return
+  walk_units '' "$unit" || return
   own=$related related=
   walk_units "$STOP_PROPERTIES" $(linked_units "$STOP_PROPERTIES" "$own") "$@" || return
   needed=$(linked_units "$NEED_PROPERTIES" "$related")
   related=$own$related seen="$seen$BOOT_TARGETS "
   walk_units "$START_PROPERTIES" $(linked_units "$START_PROPERTIES" "$related") || return
-  failed_services=$(list_failed_services) && walk_units None $needed $failed_services
+  failed_services=$(list_failed_services) && walk_units '' $needed $failed_services
 }
 
 # Prints a line for each container. Docker keeps silent about one that waits for an address, so a timeout here doesn't

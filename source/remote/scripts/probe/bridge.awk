@@ -40,6 +40,7 @@
 #              ask-link, ask-name, ask-unlinked          check a faulty link, a foreign name or a missing link again
 #              ask-name-servers, ask-failures            report the name servers or the failures of these containers
 #              ask-later                                 give a new container time to attach
+#            The line `has-data-container` spares bridge.sh's caller a second listing of the containers.
 
 # A bridge has at most 1024 ports. The limits keep the output small enough, whatever a host says.
 BEGIN {
@@ -217,6 +218,7 @@ END {
   # Skip these checks if weave has only just started: it needs a moment to open its ports and create its network.
   if (router_id != "" && !(router_id in is_starting)) { print_docker_faults(); print_dns_listeners() }
 
+  if (has_data_container) print "has-data-container"
   # What bridge.sh must still ask Docker.
   if (unlinked != "") print "ask-unlinked" unlinked
   if (attached_ids != "") print "ask-name-servers" attached_ids

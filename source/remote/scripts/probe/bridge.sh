@@ -256,7 +256,9 @@ emit_weave_dns() {
 }
 
 # Prints the bridge, the connection tracking table and the containers on the weave network.
+# Sets $has_data_container to `yes` if it has seen that of weave.
 emit_bridge() {
+  has_data_container=
   # awk needs root only where /proc hides the processes of other users.
   as_root=
   if [ -d "$root/proc/self" ] && [ ! -r "$root/proc/1/cgroup" ]; then as_root=$sudo; fi
@@ -281,6 +283,7 @@ emit_bridge() {
   later_links= later_names=
   for line; do
     case $line in
+    has-data-container) has_data_container=yes ;;
     ask-later) let_settle ;;
     'ask-link '*) confirm_link ${line#* } ;;
     'ask-name '*) confirm_name ${line#* } ;;

@@ -138,9 +138,10 @@ emit_platform() {
   fi
 }
 
-# Prints what an earlier weave has left on the host: container, volume and bridge.
+# Prints what an earlier weave has left on the host: container, volume and bridge. It follows emit_bridge.
 emit_leftovers() {
-  if [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
+  if [ -n "$state" ] && [ -n "$has_data_container" ]; then emit left-container yes; emit left-volume yes
+  elif [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
     if has_container "$container"; then emit left-container yes; else emit left-container no; fi
     if has_container "${container}db"; then emit left-volume yes; else emit left-volume no; fi
   fi
