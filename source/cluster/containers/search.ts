@@ -3,6 +3,8 @@ import { memoize } from '../../base/memoize.ts';
 import { endSentence, listNames } from '../../base/text/formatting.ts';
 import { isIpv4, withoutPrefix } from '../../host/address.ts';
 import type { HostContainers } from '../../host/containers.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import { currentReading, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { displayName } from '../describe/peer-status.ts';
@@ -88,19 +90,25 @@ export const withoutWeaveDomain = ({ peers }: Pick<ClusterView, 'peers'>, name: 
   return word.endsWith(suffix) ? word.slice(0, -suffix.length) : word;
 };
 
+/** Returns the containers of a host that have this name, and no link of their own. */
+function matchUnattached(host: HostState, word: string) {
+  const reading = currentReading(host);
+  if (reading?.kind !== 'facts') return [];
+  const { containers, containerDetails } = reading.facts;
+  const named = knownValue(containers)?.unattached?.filter(({ name }) => name.toLowerCase() === word) ?? [];
+  return named.map(({ name, state }) => {
+    const isRunning = state === 'running' || state === 'starting';
+    // Only the details tell a sidecar from a container that runs without weave.
+    return { name, isRunning, doubt: isRunning && !containerDetails.known ? containerDetails.because : null };
+  });
+}
+
 /** Finds the containers with this name that are stopped, or run without weave. The running ones come first. */
 export const findOffNetwork = (view: Pick<ClusterView, 'peers'>, query: string) => {
   const word = withoutWeaveDomain(view, query);
-  const found = view.peers.flatMap(({ id, host }) => {
-    const listed = currentContainers(host);
-    if (!listed.known) return [];
-    const named = listed.value.unattached?.filter(({ name }) => name.toLowerCase() === word) ?? [];
-    return named.map(({ name, state }) => ({
-      host: id,
-      name,
-      isRunning: state === 'running' || state === 'starting',
-    }));
-  });
+  const found = view.peers.flatMap(({ id, host }) =>
+    matchUnattached(host, word).flatMap(({ doubt, ...one }) => (doubt === null ? { host: id, ...one } : [])),
+  );
   return found.sort((a, b) => Number(b.isRunning) - Number(a.isRunning));
 };
 
@@ -136,7 +144,7 @@ export const findContainers = memoize(
         id,
         exact: [...exact, ...unstarted.exact],
         partial: [...partial, ...unstarted.partial],
-        because,
+        because: because ?? matchUnattached(host, word)[0]?.doubt ?? null,
       };
     });
     const isExact = hosts.some(({ exact }) => exact.length > 0);

@@ -7,7 +7,7 @@ import {
   peerAddressUse,
 } from '../../../source/cluster/ipam/address-use.ts';
 import { searchResult } from '../../../source/findings/json/find-document.ts';
-import { UNREPORTED } from '../../../source/host/facts/known.ts';
+import { UNREPORTED, unknownFact } from '../../../source/host/facts/known.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
 import { silent } from '../../support/cluster/host-state.ts';
@@ -71,6 +71,18 @@ describe('a search', () => {
       'db',
       'unknown',
       /on h2 .*too many/,
+    ],
+    [
+      'a container may be a sidecar',
+      hostsWith({
+        h2: {
+          containers: containersOf([], { unattached: [{ id, name: 'exporter', state: 'running' }] }),
+          containerDetails: unknownFact('docker ran out of time'),
+        },
+      }),
+      'exporter',
+      'unknown',
+      /on h2 .*ran out of time/,
     ],
     [
       'the snapshot is old',
