@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { afterAll, describe, expect, inject, it } from 'vitest';
 import { createQueue } from '../../source/base/queue.ts';
 import { render } from '../../source/base/text/render.ts';
@@ -32,8 +33,8 @@ const seeds = RULESET_SEEDS.split(',').flatMap((range) => {
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 });
 
-/** How many rulesets are tried at once. They mostly wait for packets that don't come. */
-const AT_ONCE = 10;
+/** How many rulesets are tried at once. Each starts many programs, so more would starve the tests in other files. */
+const AT_ONCE = 2 * availableParallelism();
 /** Each repair may uncover another rule that drops the same packets. */
 const MOST_ROUNDS = 10;
 
