@@ -34,7 +34,7 @@ const seeds = RULESET_SEEDS.split(',').flatMap((range) => {
 });
 
 /** How many rulesets are tried at once. Each starts many programs, so more would starve the tests in other files. */
-const AT_ONCE = 2 * availableParallelism();
+const AT_ONCE = Math.min(10, 2 * availableParallelism());
 /** Each repair may uncover another rule that drops the same packets. */
 const MOST_ROUNDS = 10;
 
