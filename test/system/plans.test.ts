@@ -83,6 +83,13 @@ const stepLines = (step: Step, context: CheckContext): string[] => {
   ];
 };
 
+const planLines = (planned: Awaited<ReturnType<typeof preparePlan>> | UsageProblem): string[] => {
+  if (planned instanceof UsageProblem) return ['  impossible'];
+  const { procedure, context } = planned;
+  const noted = { ...context, saved: plannedState(procedure, context) };
+  return procedure.steps(noted.saved).flatMap((step) => stepLines(step, noted));
+};
+
 /** Sends each command once, however often it is asked for: the plans look at the same hosts. */
 const readingOnce = (shell: RemoteShell): RemoteShell => {
   const answers = new Map<string, ReturnType<RemoteShell['read']>>();
@@ -121,29 +128,23 @@ describe('plans', () => {
     const view = await pollOnce({ ...parts, inventory }, ['127.77.0.16']);
     const shells = new Map(inventory.hosts.map(({ address }) => [address, readingOnce(read(address))]));
     const shell = (host: string) => shells.get(host) ?? read(host);
-    const lines = await Promise.all(
-      plans
-        .filter(([, target]) => target === null || inventory.hosts.some(({ address }) => address === target))
-        .map(async ([kind, target]) => {
-          const how = {
-            kind,
-            words: target === null ? [] : [target],
-            args: procedures[kind].params?.example,
-            read: shell,
-            clock: parts.clock,
-          };
-          // As `create` with their names: the spares stay what they are.
-          const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
-          const given = kind === 'bootstrap' ? five : inventory;
-          const title = `${kind} ${target ?? ''}`.trimEnd();
-          const planned = await preparePlan(given, view, how).catch((error: UsageProblem) => error);
-          if (planned instanceof UsageProblem) return `${title}\n  impossible\n`;
-          const { procedure, context } = planned;
-          const noted = { ...context, saved: plannedState(procedure, context) };
-          const steps = procedure.steps(noted.saved).flatMap((step) => stepLines(step, noted));
-          return [title, ...steps, ''].join('\n');
-        }),
-    );
+    const lines: string[] = [];
+    // One at a time, as in a console. Dozens of probes at once would run into their time limits on a busy machine.
+    for (const [kind, target] of plans) {
+      if (target !== null && !inventory.hosts.some(({ address }) => address === target)) continue;
+      const how = {
+        kind,
+        words: target === null ? [] : [target],
+        args: procedures[kind].params?.example,
+        read: shell,
+        clock: parts.clock,
+      };
+      // As `create` with their names: the spares stay what they are.
+      const five = { ...inventory, hosts: inventory.hosts.slice(0, 5) };
+      const given = kind === 'bootstrap' ? five : inventory;
+      const planned = await preparePlan(given, view, how).catch((error: UsageProblem) => error);
+      lines.push([`${kind} ${target ?? ''}`.trimEnd(), ...planLines(planned), ''].join('\n'));
+    }
     // A finding offers its suggested change exactly if the plan lets it through.
     for (const { title, suggestedChange, fix } of collectFindings(view)) {
       if (suggestedChange === undefined) continue;
