@@ -1,8 +1,9 @@
 import type { Millis } from '../base/time.ts';
-import { hookPath } from '../host/hooks.ts';
+import { type HookName, hookPath } from '../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { leasePaths } from './lock/files.ts';
+import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
@@ -26,6 +27,17 @@ export type ConfirmedHooks = { readonly beforeStop?: string; readonly afterStart
 
 export const formatOccasion = ({ address }: HostConfig, { kind, id, turn }: Occasion): string =>
   [kind, id, address, ...turn].join(' ');
+
+/** Returns the line by which root runs a hook as a change does. Without its variables, a hook may silently do nothing. */
+export function hookLine(
+  { address }: Pick<HostConfig, 'address'>,
+  name: HookName,
+  { kind, id, turn }: Occasion,
+): string {
+  const values = { HOOK: name, KIND: kind, CHANGE: id, HOST: address, TURN: turn.join(' ') };
+  const variables = Object.entries(values).map(([key, value]) => `WEAVE_CONSOLE_${key}=${quote(value)}`);
+  return ['env', ...variables, hookPath(name)].join(' ');
+}
 
 /** Returns the file that a host has while it owes after-start. */
 export const debtFile = ({ stateDir }: HostConfig): string => `${stateDir}/after-start-owed`;
@@ -68,7 +80,7 @@ export const drainCommand = (
     scripts.hooksDrain,
     [...drainArguments(host, occasion, hooks), leasePaths(host.runtimeDir).folder],
     2 * RUN_TIME,
-    { says: hookPath('before-stop') },
+    { says: hookLine(host, 'before-stop', occasion) },
   );
 
 /** Builds the command that takes `drainCommand` back. */
@@ -78,7 +90,7 @@ export const putBackCommand = (
   hooks: ConfirmedHooks,
 ): Command<'changes'> =>
   changes('hook-put-back', scripts.hooksPutBack, setupArguments(host, occasion), RUN_TIME, {
-    says: hooks.afterStart && hookPath('after-start'),
+    says: hooks.afterStart && hookLine(host, 'after-start', occasion),
   });
 
 /** Builds the command that runs after-start once weave is back, and with `awaitsUnits` its units, too. */
@@ -99,6 +111,6 @@ export function afterStartCommand(
     awaitsUnits ? 'with-units' : 'anyway',
   ];
   return changes('hook-after-start', scripts.hooksAfterStart, args, RETURN_TIME + RUN_TIME, {
-    says: hookPath('after-start'),
+    says: hookLine(host, 'after-start', occasion),
   });
 }

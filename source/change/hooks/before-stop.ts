@@ -1,11 +1,12 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
-import { type HookName, hookPath, parseHookRuns } from '../../host/hooks.ts';
+import { type HookName, parseHookRuns } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   type ConfirmedHooks,
   drainCommand,
   EXIT_NOT_DRAINED,
+  hookLine,
   putBackCommand,
   withHooksAround,
 } from '../../remote/hooks.ts';
@@ -66,6 +67,7 @@ function refusalByHook(outcomes: readonly HostOutcome[]): Refusal | null {
 export function announcingDrain(
   step: Step,
   saved: SavedState,
+  change: HookedChange,
   isShown: (context: CheckContext, id: HostAddress) => boolean = () => true,
 ): Step {
   const action = commandOf(step);
@@ -77,7 +79,10 @@ export function announcingDrain(
     const sequel = afterStart === undefined ? '' : ', and after-start runs';
     const note = `If before-stop fails or takes over ${TIME_LIMIT}, weave is left alone${sequel}.`;
     return {
-      says: [hookPath('before-stop'), ...(says ? [says] : [])].join(' && '),
+      says: [
+        hookLine({ address: on }, 'before-stop', { ...change, turn: stepHosts(step) }),
+        ...(says ? [says] : []),
+      ].join(' && '),
       does: does ? msg`${does} ${note}` : note,
     };
   });

@@ -1,8 +1,8 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
-import { type HookName, hookPath } from '../../host/hooks.ts';
+import type { HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Occasion } from '../../remote/hooks.ts';
+import { hookLine, type Occasion } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach } from '../checks/host-lookup.ts';
 import { block, inconclusive, pass, withCommands } from '../checks/result.ts';
@@ -48,7 +48,8 @@ export const hostsAreReady = (ids: readonly HostAddress[], occasion: Occasion): 
             awaited,
           };
         if (ready.value.hasPassed) return null;
-        return { ...withCommands(block(describeFailure(id, ready.value)), id, [hookPath('ready')]), awaited };
+        const line = hookLine({ address: id }, 'ready', occasion);
+        return { ...withCommands(block(describeFailure(id, ready.value)), id, [line]), awaited };
       });
       return (
         issue ?? (running.length === 0 ? null : pass(msg`The hook ready passes on ${listHosts(running)}`))

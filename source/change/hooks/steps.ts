@@ -43,6 +43,7 @@ export function withHookSteps(
     return announcingDrain(
       step.on === null ? drainingAhead(wrapped, saved, change) : wrapped,
       saved,
+      change,
       runsHere,
     );
   };
@@ -53,7 +54,7 @@ export function withHookSteps(
       return alsoSaving({ ...step, preconditions }, (context) => captureHooks(context, due));
     }
     if (draining.includes(step)) return withDrain(step);
-    if (step === startOfRemoval) return announcingDrain(drainingAhead(step, saved, change), saved);
+    if (step === startOfRemoval) return announcingDrain(drainingAhead(step, saved, change), saved, change);
     if (stopsWeave(step) || startsWeave(step)) return wrappedInHooks(step, saved, change, false);
     return step.id === FINAL_CHECK_ID ? alsoReading(step, readsOn(plannedHosts(saved, 'after-start'))) : step;
   });
