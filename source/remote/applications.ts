@@ -1,10 +1,10 @@
-import { BOOT_TARGETS, DEPENDENCIES } from '../host/applications/units.ts';
+import { BOOT_TARGETS, DEPENDENCIES, STATE_CHANGES } from '../host/applications/units.ts';
 
 /** Those that `readRelatedUnits` parses, and those by which `applications.awk` finds the containers of a unit. */
 const UNIT_PROPERTIES = [
   ...['Id', 'LoadState', 'ActiveState', 'SubState', 'UnitFileState', 'Result', 'ExecMainStatus', 'NRestarts'],
   ...['Type', 'RemainAfterExit', 'Restart', 'StopWhenUnneeded', 'Transient', 'After', 'Job'],
-  ...['ActiveEnterTimestamp', 'InactiveEnterTimestamp', 'RefuseManualStart'],
+  ...[...STATE_CHANGES, 'RefuseManualStart'],
   ...['ExecStartPre', 'ExecStart', 'ExecStartPost', 'ExecStop', 'ExecStopPost', 'WorkingDirectory'],
   ...new Set(Object.values(DEPENDENCIES).flat()),
 ];

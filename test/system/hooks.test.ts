@@ -147,6 +147,16 @@ describe('in simulated time', () => {
     await untilShown(await start('restart-peer', h3, {}, 'ben'), /warning.*h2 still owes/s);
   });
 
+  it('a host that is still drained counts as out before the next turn', async () => {
+    const { install, calls } = await open();
+    install('h1', 'after-start', 'exit 1');
+    const change = await start('restart-all');
+    await untilFailed(change);
+    change.send({ kind: 'skip', reason: 'later' });
+    await untilShown(change, /warning.*h1 still owes/s);
+    expect(calls('h2')).not.toContain('before-stop');
+  });
+
   it('the next start pays the debt of a change that was given up, and waits for no hook first', async () => {
     const { install, calls, site } = await open();
     const first = await start('restart-peer', h2, { maintenance: true });

@@ -2,8 +2,23 @@ import { memoize } from '../../base/memoize.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { type Application, isContainer, isOwed, type ListedContainer, savedBaseline } from './baseline.ts';
-import { isRestarting, judgeHealth, judgeUptime, STEADY_TIME, type Verdict } from './health.ts';
+import {
+  type Application,
+  isContainer,
+  isOwed,
+  type ListedContainer,
+  NEVER_STOPPED,
+  savedBaseline,
+} from './baseline.ts';
+import {
+  containerFault,
+  isRestarting,
+  judgeHealth,
+  judgeUptime,
+  STEADY_TIME,
+  unitFault,
+  type Verdict,
+} from './health.ts';
 import { hasPassedCheck, isReplica, listApplications } from './list.ts';
 import { type HostPair, matchContainers, type Successor } from './successors.ts';
 import {
@@ -12,6 +27,7 @@ import {
   ownerOf,
   runningContainers,
   type SeenContainer,
+  type Workload,
   workloadOn,
 } from './workload.ts';
 
@@ -33,15 +49,20 @@ const DELETED = { state: 'deleted', says: 'was deleted' } as const;
 /** The exit codes of a container that somebody has stopped. */
 const ORDERLY_EXITS: readonly (number | null)[] = [0, 137, 143];
 
-/** How long after its start a unit may still be pulling an image. */
-const UNIT_START_TIME = 120_000;
+/** How long a start may take on a healthy site, with the pull of an image. */
+export const START_TIME = 120_000;
+
+/** The states in which a unit does its work. */
+const WORKING = ['active', 'reloading', 'refreshing'];
 
 const wasCutOff = (before: Application, { baseline }: HostPair): boolean =>
   baseline.stop !== 'elsewhere' || isOwed(before);
 
-function describeFailure({ result, exitCode, error }: RelatedUnit): string {
+function describeFailure(unit: RelatedUnit): string {
+  const { active, result, exitCode, error } = unit;
+  if (active !== 'failed' && !isRestarting(unit)) return `is in the state ${active}`;
   const cause = result === 'exit-code' && exitCode ? `exit code ${exitCode}` : result;
-  return `(${cause})${error === null ? '' : `: ${error}`}`;
+  return `${isRestarting(unit) ? 'keeps failing' : 'has failed'} (${cause})${error === null ? '' : `: ${error}`}`;
 }
 
 function judgeUnit(before: Application, host: HostPair): Verdict {
@@ -49,15 +70,15 @@ function judgeUnit(before: Application, host: HostPair): Verdict {
   if (unit === undefined)
     return { state: 'unknown', says: "can't be checked, because systemd doesn't answer" };
   const { active, sub, activeAt, isQueued, load } = unit;
-  if (isRestarting(unit)) return { state: 'failed', says: `keeps failing ${describeFailure(unit)}` };
+  if (isRestarting(unit)) return { state: 'failed', says: describeFailure(unit) };
   if (isQueued || active.endsWith('activating'))
     return { state: 'recovering', says: active === 'deactivating' ? 'is still stopping' : 'is starting' };
-  if (active === 'failed') return { state: 'failed', says: `has failed ${describeFailure(unit)}` };
   const since = activeAt ?? 0;
-  if (active !== 'inactive')
+  if (WORKING.includes(active))
     return sub === 'running' && before.role !== 'job'
       ? judgeUptime(since, host.workload.now)
       : { state: 'back', uptime: { since } };
+  if (active !== 'inactive') return { state: 'failed', says: describeFailure(unit) };
   if (before.role !== 'service') return ENDED;
   if (load === 'loaded') return { state: 'failed', says: 'is not running' };
   return wasCutOff(before, host)
@@ -112,9 +133,7 @@ function hasFinished(before: ListedContainer, left: SeenContainer | undefined, h
 }
 
 const isAtWork = (unit: RelatedUnit, now: number): boolean =>
-  unit.active === 'activating' ||
-  unit.isQueued ||
-  (isUp(unit) && now - (unit.activeAt ?? 0) < UNIT_START_TIME);
+  unit.active === 'activating' || unit.isQueued || (isUp(unit) && now - (unit.activeAt ?? 0) < START_TIME);
 
 /** Docker itself deletes a container with `--rm` that crashes, or whose unit stops. */
 function wasDeletedByOthers(before: ListedContainer, host: HostPair): boolean {
@@ -139,10 +158,8 @@ function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, 
   const state = isPlain(before) && (baseline.stop === 'open' || isOwed(before)) ? 'lost' : 'failed';
   if (left === undefined)
     return wasDeletedByOthers(before, host) ? DELETED : { state, says: 'no longer exists' };
-  return {
-    state,
-    says: state === 'lost' ? 'is not running' : `is not running (exit code ${left.exit.code})`,
-  };
+  const cause = left.status === 'exited' ? `exit code ${left.exit.code}` : left.status;
+  return { state, says: state === 'lost' ? 'is not running' : `is not running (${cause})` };
 }
 
 function judgeContainer(before: ListedContainer, successor: Successor | undefined, host: HostPair): Verdict {
@@ -151,6 +168,37 @@ function judgeContainer(before: ListedContainer, successor: Successor | undefine
   return successor && isRunning(successor.container)
     ? judgeRunning(before, successor)
     : judgeStopped(before, successor?.container, host);
+}
+
+/** Judges a unit or a container that no baseline has, as a service that should be at work now. */
+export function judgeNow(workload: Workload, one: RelatedUnit | SeenContainer): Verdict {
+  const { now } = workload;
+  const fault = 'id' in one ? containerFault(one, now) : unitFault(one, now);
+  if (fault) return { state: 'failed', says: fault };
+  const host: HostPair = {
+    workload,
+    baseline: {
+      stop: 'elsewhere',
+      stoppedAt: now,
+      backAt: NEVER_STOPPED,
+      applications: [],
+      isPartial: false,
+    },
+  };
+  const service = { mark: 'expected', role: 'service' } as const;
+  if (!('id' in one)) return judgeUnit({ ...service, kind: 'unit', name: one.name }, host);
+  return judgeContainer(
+    {
+      ...one,
+      ...service,
+      kind: 'container',
+      hasCheck: hasHealthCheck(one),
+      attachment: null,
+      isReplica: true,
+    },
+    { ...host, container: one },
+    host,
+  );
 }
 
 /** What had failed before owes no health, but its loss by a reboot or a reset still counts. */

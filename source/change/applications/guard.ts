@@ -4,58 +4,71 @@ import { hostRef, joinMessages, type Message, msg } from '../../base/text/messag
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Check, type CheckContext, checkOn, onlyInPlan, readsOn } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { warn } from '../checks/result.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
+import { asResult, block, type CheckIssue, isBlocking, warn } from '../checks/result.ts';
+import { describeDebt } from '../hooks/debt.ts';
+import { hooksOn } from '../hooks/state.ts';
+import { savedOutages } from '../outages/outages.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { listSome } from './additions/describe.ts';
 import { isInTurn } from './baseline.ts';
 import { compareOn } from './compare.ts';
-import { decisionState, isAccepted, type NamedOnHost, saveDecision } from './decisions.ts';
+import { decisionState, isAccepted, isWaived, type NamedOnHost, saveDecision } from './decisions.ts';
 import { isAbsence } from './health.ts';
 import { listApplications } from './list.ts';
 import { findAtStake, findOut, findUnattended, type OutApplication, TIES } from './out-elsewhere.ts';
 import { whyUnlisted } from './running.ts';
 import { workloadOn } from './workload.ts';
 
-// Warns before a stop of what is out elsewhere, and of hosts whose applications are not known.
+// Holds a stop back while something is out elsewhere: an application, a drained host, or what can't be read.
 
 /** The name under which a person accepts that the applications of a host are not known. */
 const UNLISTED = '*';
 
+/** The same for a host that owes its hook after-start. */
+const DRAINED = '*drained';
+
 type Risks = {
   readonly out: readonly OutApplication[];
+  readonly drained: readonly NamedOnHost[];
   readonly unlisted: readonly (NamedOnHost & { readonly because: string })[];
 };
 
 /** The hosts of each step that stops or resets weave. */
 type Stops = readonly (readonly HostAddress[])[];
 
-/** Whether a stop of weave there takes anything away that runs now, or that may. */
-export function hasAnythingAtStake(context: CheckContext, id: HostAddress): boolean {
+function runsWeave(context: CheckContext, id: HostAddress): boolean {
   const { container, report } = lookUpHost(context, id);
-  const weaveRuns = container ? container.status === 'running' : report !== null;
-  return (
-    weaveRuns && (listApplications(workloadOn(context, id)).length > 0 || whyUnlisted(context, id) !== null)
-  );
+  return container ? container.status === 'running' : report !== null;
 }
+
+/** Whether a stop of weave there takes anything away that runs now, or that may. */
+export const hasAnythingAtStake = (context: CheckContext, id: HostAddress): boolean =>
+  runsWeave(context, id) &&
+  (listApplications(workloadOn(context, id)).length > 0 || whyUnlisted(context, id) !== null);
+
+/** A drained host matters to any stop, since its hooks may serve what no list of applications has. */
+const findDrained = (context: CheckContext, stops: Stops, peers: readonly HostAddress[]): Risks['drained'] =>
+  peers
+    .filter((id) => hooksOn(context, id)?.debt)
+    .filter((id) =>
+      stops.some((hosts) => !hosts.includes(id) && hosts.some((one) => runsWeave(context, one))),
+    )
+    .map((host) => ({ host, name: DRAINED }));
 
 function findRisks(
   context: CheckContext,
   stops: Stops,
   peers: readonly HostAddress[],
   find: typeof findOut,
-): Risks {
+): Omit<Risks, 'drained'> {
   const stakes = stops
     .filter((hosts) => hosts.some((id) => hasAnythingAtStake(context, id)))
     .map((hosts) => ({ hosts, atStake: hosts.flatMap((id) => findAtStake(context, id)) }));
   const out = peers.flatMap((id) => {
     const others = stakes.filter(({ hosts }) => !hosts.includes(id));
-    return others.length > 0
-      ? find(
-          context,
-          id,
-          others.flatMap(({ atStake }) => atStake),
-        )
-      : [];
+    const atStake = others.flatMap((other) => other.atStake);
+    return others.length > 0 ? find(context, id, atStake) : [];
   });
   const unlisted = (stakes.length > 0 ? peers : []).flatMap((host) => {
     const because = whyUnlisted(context, host);
@@ -71,13 +84,16 @@ const TIE_WORDS = { connection: 'is connected to', name: 'is named like', image:
 
 const rank = ({ tie }: OutApplication): number => (tie ? TIES.indexOf(tie.by) : TIES.length);
 
+const describeState = ({ host, name, verdict }: OutApplication): Message =>
+  endSentence(msg`${name} on ${hostRef(host)} ${verdict.says}`);
+
 function describeOut(out: readonly OutApplication[]): readonly Message[] {
   if (out.length === 0) return [];
   const sorted = out.toSorted((a, b) => rank(a) - rank(b));
   const described = sorted
     .slice(0, MAX_DESCRIBED)
-    .flatMap(({ host, name, says, tie }) => [
-      endSentence(msg`${name} on ${hostRef(host)} ${says}`),
+    .flatMap(({ tie, ...one }) => [
+      describeState(one),
       ...(tie ? [msg`It ${TIE_WORDS[tie.by]} ${tie.name} on ${hostRef(tie.host)}.`] : []),
     ]);
   const rest = groupsBy(sorted.slice(MAX_DESCRIBED), ({ host }) => host).map(
@@ -105,18 +121,40 @@ const describeUnlisted = (unlisted: Risks['unlisted']): readonly Message[] =>
 /** A check of risks, and what to save once a person has accepted its warning. */
 export type Guard = { readonly check: Check; readonly accept: (context: CheckContext) => SavedState };
 
-function guard(id: string, peers: readonly HostAddress[], risksIn: (context: CheckContext) => Risks): Guard {
-  const all = ({ out, unlisted }: Risks) => [...out, ...unlisted];
+/** `whilePassing` says what the check makes of applications that only need time. Nobody accepts those. */
+function guard(
+  id: string,
+  peers: readonly HostAddress[],
+  risksIn: (context: CheckContext) => Risks,
+  whilePassing: (passing: readonly OutApplication[], context: CheckContext) => CheckIssue,
+): Guard {
+  const lasting = ({ out }: Risks) => out.filter(({ isPassing }) => !isPassing);
+  const all = (risks: Risks) => [...lasting(risks), ...risks.drained, ...risks.unlisted];
   const check = checkOn(
     readsOn(peers, 'applications'),
     id,
     'No application is out on another host',
     (context) => {
       const risks = risksIn(context);
+      const passing = whilePassing(
+        risks.out.filter(({ isPassing }) => isPassing),
+        context,
+      );
       const names = all(risks).map(({ host, name }) => `${host} ${name}`);
-      if (names.length === 0) return null;
-      const text = joinMessages([...describeOut(risks.out), ...describeUnlisted(risks.unlisted)]);
-      return { ...warn(text), varies: true, key: names.sort().join() };
+      if (names.length === 0) return passing;
+      const debts = risks.drained.flatMap(({ host }) => {
+        const config = lookUpHost(context, host).state?.peer;
+        return config
+          ? describeDebt(context, config)
+          : msg`${hostRef(host)} still owes its hook after-start.`;
+      });
+      const text = joinMessages([
+        ...describeOut(lasting(risks)),
+        ...describeUnlisted(risks.unlisted),
+        ...debts,
+      ]);
+      const warning = { ...warn(text), varies: true, key: names.sort().join() } as const;
+      return passing !== null && isBlocking(asResult(passing)) ? passing : warning;
     },
   );
   return {
@@ -125,30 +163,60 @@ function guard(id: string, peers: readonly HostAddress[], risksIn: (context: Che
   };
 }
 
+function announceWait(passing: readonly OutApplication[]): CheckIssue {
+  const starting = passing.filter(({ verdict }) => verdict.state !== 'unproved');
+  if (starting.length === 0) return null;
+  const states = joinMessages(starting.slice(0, MAX_DESCRIBED).map(describeState));
+  const text = msg`${states} The change stops no other peer until ${starting.length === 1 ? 'that is' : 'these are'} well.`;
+  return { ...warn(text), varies: true, isAwaitedLater: true };
+}
+
 /** Guards all stops of a change in its plan. A host that doesn't answer has a warning of its own there. */
 export const planGuard = (stops: Stops, peers: readonly HostAddress[]): Guard =>
-  guard('out-elsewhere', peers, (context) =>
-    findRisks(
-      context,
-      stops,
-      peers.filter((id) => lookUpHost(context, id).facts !== null),
-      findOut,
-    ),
+  guard(
+    'out-elsewhere',
+    peers,
+    (context) => {
+      const read = peers.filter((id) => lookUpHost(context, id).facts !== null);
+      return { ...findRisks(context, stops, read, findOut), drained: findDrained(context, stops, read) };
+    },
+    announceWait,
+  );
+
+const awaitAll = (passing: readonly OutApplication[], { saved }: CheckContext): CheckIssue =>
+  mergeIssues(
+    passing.flatMap((one) => {
+      const { host, name, verdict } = one;
+      const seemsWell = verdict.state === 'unproved';
+      if (seemsWell && isWaived(saved, host, name)) return [];
+      return { ...block(describeState(one)), awaited: { host, name, hasFailed: false, seemsWell } };
+    }),
   );
 
 /** Guards one stop against what nobody has accepted yet. */
 export const stopGuard = (own: readonly HostAddress[], peers: readonly HostAddress[]): Guard =>
-  guard('newly-out', peers, (context) => {
-    const { saved } = context;
-    const { absentPeers = [] } = changeState.read(saved);
-    // A change may stop several hosts before it starts any, and its plan has announced that.
-    const looked = peers.filter(
-      (id) => own.includes(id) || !(absentPeers.includes(id) || isInTurn(saved, id)),
-    );
-    const { out, unlisted } = findRisks(context, [own], looked, findUnattended);
-    const isNew = (risk: NamedOnHost) => !isAccepted(saved, risk);
-    return { out: out.filter(isNew), unlisted: unlisted.filter(isNew) };
-  });
+  guard(
+    'newly-out',
+    peers,
+    (context) => {
+      const { saved } = context;
+      const { absentPeers = [] } = changeState.read(saved);
+      const present = peers.filter((id) => own.includes(id) || !absentPeers.includes(id));
+      // A change may stop several hosts before it starts any, and its plan has announced that.
+      const looked = present.filter((id) => own.includes(id) || !isInTurn(saved, id));
+      const isStopped = (id: HostAddress) =>
+        !runsWeave(context, id) && savedOutages(saved).some(({ host, open }) => host === id && open);
+      const { out, unlisted } = findRisks(context, [own], looked, findUnattended);
+      const drained = findDrained(
+        context,
+        [own],
+        present.filter((id) => !isStopped(id)),
+      );
+      const isNew = (risk: NamedOnHost) => !isAccepted(saved, risk);
+      return { out: out.filter(isNew), drained: drained.filter(isNew), unlisted: unlisted.filter(isNew) };
+    },
+    awaitAll,
+  );
 
 /** Withdraws the acceptance of what has recovered on a host, so that its next failure asks anew. */
 export function forgetRecovered(context: CheckContext, id: HostAddress): SavedState {
@@ -156,11 +224,13 @@ export function forgetRecovered(context: CheckContext, id: HostAddress): SavedSt
   if (accepted === undefined || whyUnlisted(context, id) !== null) return {};
   const workload = workloadOn(context, id);
   const hasRecovered = (name: string) =>
-    listApplications(workload).some((one) => one.name === name && one.mark !== 'broken') &&
-    !workload.containers?.some((one) => one.name === name && one.health === 'starting') &&
-    !compareOn(context, id).some(
-      ({ application, verdict }) => application.name === name && isAbsence(verdict),
-    );
+    name === DRAINED
+      ? hooksOn(context, id)?.debt === null
+      : listApplications(workload).some((one) => one.name === name && one.mark !== 'broken') &&
+        !workload.containers?.some((one) => one.name === name && one.health === 'starting') &&
+        !compareOn(context, id).some(
+          ({ application, verdict }) => application.name === name && isAbsence(verdict),
+        );
   return decisionState.write(
     { accepted: accepted.filter((name) => name !== UNLISTED && !hasRecovered(name)) },
     id,

@@ -22,13 +22,12 @@ function responseTo({ saved }: CheckContext, { host, application, current }: Com
   const { name, mark } = application;
   if (state === 'lost' || state === 'deleted') return isOwed(application) ? 'none' : 'ask';
   if (mark === 'waived' || isAccepted(saved, { host, name })) return 'none';
-  const isOut = state === 'failed' || current?.health === 'unhealthy';
   if (isWaived(saved, host, name) || isWaived(saved, host, unitOf(application)))
-    return isOut ? 'warn' : 'none';
+    return state === 'unproved' || state === 'unknown' ? 'none' : 'warn';
   // Before the first stop, a failure is not the change's doing, so nothing says that it will pass.
   if (savedBaseline(saved, host)?.backAt !== NEVER_STOPPED) return 'wait';
   if (state === 'unknown') return 'none';
-  return isOut ? 'warn' : 'wait';
+  return state === 'failed' || current?.health === 'unhealthy' ? 'warn' : 'wait';
 }
 
 /** Returns the applications of a host that are not back. A unit that is down stands for its containers. */

@@ -1,24 +1,30 @@
 import { isBatchJob } from '../../host/applications/dependents.ts';
+import type { RelatedUnit } from '../../host/applications/units.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { isContainer, type Role, savedBaseline } from './baseline.ts';
-import { compareOn } from './compare.ts';
+import { compareOn, judgeNow, START_TIME } from './compare.ts';
 import type { NamedOnHost } from './decisions.ts';
-import { containerFault, unitFault } from './health.ts';
+import { type Absence, isAbsence, unitFault, type Verdict } from './health.ts';
 import { LONG_RUN, listApplications, roleOfUnit } from './list.ts';
 import { findMissing } from './missing.ts';
-import { nameStem, runningContainers, type SeenContainer, type Workload, workloadOn } from './workload.ts';
+import { isRunning, nameStem, ownerOf, type SeenContainer, type Workload, workloadOn } from './workload.ts';
 
-// Finds what is out already on the hosts that keep running, since a stop may take the last replica of its service.
+// Chooses what matters to a stop on the hosts that keep running. Each of these is out unless `compare.ts` finds it well.
 
 /** What may make an application a replica of another, the strongest sign first. */
 export const TIES = ['connection', 'name', 'image'] as const;
 
 type Tie = NamedOnHost & { readonly by: (typeof TIES)[number] };
 
-export type OutApplication = NamedOnHost & { readonly says: string; readonly tie?: Tie };
+export type OutApplication = NamedOnHost & {
+  readonly verdict: Absence;
+  /** Set if it has only just begun to start or stop, so that time may mend it. */
+  readonly isPassing: boolean;
+  readonly tie?: Tie;
+};
 
 type Suspect = Pick<SeenContainer, 'name'> & Partial<SeenContainer>;
 
@@ -36,7 +42,7 @@ export function findAtStake(context: CheckContext, host: HostAddress): readonly 
   return listApplications(workload).map((one) => {
     const id = isContainer(one) ? one.id : '';
     const remotes = (socketsOf.get(id) ?? []).map(({ address }) => address);
-    return { ...containers.get(id), host, name: one.name, role: one.role, remotes };
+    return { ...containers.get(id), ...one, host, remotes };
   });
 }
 
@@ -53,53 +59,66 @@ function findTie(suspect: Suspect, atStake: readonly AtStake[]): Tie | undefined
   })[0];
 }
 
-/** Most stopped containers are litter. One counts if it was meant to run, and has a likely replica at stake. */
-function isMissedReplica(stopped: SeenContainer, workload: Workload, atStake: readonly AtStake[]): boolean {
-  const { hasRestartPolicy, image, aliases, exit } = stopped;
-  const neighbours = runningContainers(workload).filter((one) => sharesName(stopped, one));
-  const isReplaced = neighbours.some(
-    (one) =>
-      one.startedAt > stopped.startedAt &&
-      (one.image !== image || one.aliases.some((alias) => aliases.includes(alias))),
-  );
-  if (isReplaced) return false;
-  if (hasRestartPolicy) return atStake.some((other) => other.image === image || sharesName(stopped, other));
-  const ranLong = exit.at - stopped.startedAt >= LONG_RUN;
-  const hasTwin = atStake.some(
-    (other) => (ranLong || other.role === 'service') && other.image === image && sharesName(stopped, other),
-  );
-  if (!hasTwin || neighbours.length > 0) return false;
+/** Most containers that are down are litter. One counts if it was meant to run, and has a likely replica at stake. */
+function isMissed(down: SeenContainer, workload: Workload, atStake: readonly AtStake[]): boolean {
+  const { hasRestartPolicy, image, aliases, exit, startedAt, status } = down;
+  const namesakes = workload.containers?.filter((one) => one !== down && sharesName(down, one)) ?? [];
+  const running = namesakes.filter(isRunning);
+  const isSuccessor = (one: SeenContainer) =>
+    one.startedAt > startedAt &&
+    (one.image !== image || one.aliases.some((alias) => aliases.includes(alias)));
+  if (hasRestartPolicy) return !running.some(isSuccessor) && findTie(down, atStake) !== undefined;
   // A job leaves many of its kind.
-  const isOneOfMany = workload.containers?.some(
-    (one) => one !== stopped && one.image === image && sharesName(stopped, one),
-  );
-  return exit.code !== 0 || !isOneOfMany;
+  const isJob = status === 'exited' && exit.code === 0 && namesakes.some((one) => one.image === image);
+  const ranLong = exit.at - startedAt >= LONG_RUN;
+  const isTwin = (other: AtStake) =>
+    (ranLong || other.role === 'service') && other.image === image && sharesName(down, other);
+  return !isJob && running.length === 0 && atStake.some(isTwin);
 }
 
-type Fault = Suspect & { readonly says: string };
+/** A unit whose `docker run` still pulls its image is active, but lacks the container that its replica keeps. */
+const lacksContainer = (one: RelatedUnit, { containers }: Workload, atStake: readonly AtStake[]): boolean =>
+  one.runsContainers &&
+  atStake.some(({ unit, role }) => unit && role === 'service' && sharesName(one, { name: unit })) &&
+  containers?.some((container) => container.unit === one.name && isRunning(container)) === false;
 
-function containerFaults(workload: Workload, atStake: readonly AtStake[]): readonly Fault[] {
-  const jobs = new Set(listApplications(workload).flatMap(({ role, name }) => (role === 'job' ? name : [])));
-  return (workload.containers ?? []).flatMap((one) => {
-    const isStopped = ['exited', 'dead'].includes(one.status) && isMissedReplica(one, workload, atStake);
-    const says = isStopped ? 'is not running' : containerFault(one, workload.now);
-    return says && !jobs.has(one.name) ? { ...one, says } : [];
+/** A stopped unit is missed only if one of a similar name is at stake. */
+const isAtRest = (unit: RelatedUnit, atStake: readonly AtStake[]): boolean =>
+  unit.active === 'inactive' &&
+  !unit.isQueued &&
+  !(unit.load === 'loaded' && atStake.some((other) => sharesName(unit, other)));
+
+/** `since` is when it took on its present state. */
+type Judged = Suspect & { readonly verdict: Verdict; readonly since: number };
+
+function judgeUnits(workload: Workload, atStake: readonly AtStake[]): readonly Judged[] {
+  const { units, dependents, now } = workload;
+  return [...(units?.values() ?? [])].flatMap((unit): Judged | readonly [] => {
+    const { name, changedAt: since } = unit;
+    const role = roleOfUnit(unit, now);
+    if (role === 'job' || !(unit.runsContainers || dependents.includes(unit))) return [];
+    const verdict = judgeNow(workload, unit);
+    const mayEnd = isBatchJob(unit) || (role === 'new' && verdict.state === 'unproved');
+    if (mayEnd ? unitFault(unit, now) === null : isAtRest(unit, atStake)) return [];
+    return verdict.state === 'back' && lacksContainer(unit, workload, atStake)
+      ? { name, since, verdict: { state: 'recovering', says: 'runs no container' } }
+      : { name, since, verdict };
   });
 }
 
-const unitFaults = ({ units, dependents, now }: Workload, atStake: readonly AtStake[]): readonly Fault[] =>
-  [...(units?.values() ?? [])]
-    .filter((unit) => (unit.runsContainers || dependents.includes(unit)) && roleOfUnit(unit, now) !== 'job')
-    .flatMap((unit) => {
-      const { name, active, load } = unit;
-      const isStopped =
-        active === 'inactive' &&
-        load === 'loaded' &&
-        !isBatchJob(unit) &&
-        atStake.some((other) => sharesName({ name }, other));
-      const says = isStopped ? 'is not running' : unitFault(unit, now);
-      return says ? { name, says } : [];
-    });
+function judgeContainers(workload: Workload, atStake: readonly AtStake[]): readonly Judged[] {
+  const listed = new Map(listApplications(workload).map((one) => [one.name, one]));
+  return (workload.containers ?? []).flatMap((one) => {
+    const role = listed.get(one.name)?.role;
+    if (role === 'job' || (role === undefined && !isMissed(one, workload, atStake))) return [];
+    const verdict = judgeNow(workload, one);
+    if (role === undefined) return { ...one, verdict, since: ownerOf(workload, one)?.changedAt ?? 0 };
+    // On a busy host, some job is always starting.
+    const isReplica = role === 'service' && findTie(one, atStake) !== undefined;
+    const since = one.health === 'starting' ? one.startedAt : workload.now;
+    return verdict.state === 'failed' || isReplica ? { ...one, verdict, since } : [];
+  });
+}
 
 /** Returns what is out on a host by its present state, whatever the change has seen or decided. */
 export function findOut(
@@ -108,13 +127,12 @@ export function findOut(
   atStake: readonly AtStake[],
 ): readonly OutApplication[] {
   const workload = workloadOn(context, host);
-  const units = unitFaults(workload, atStake);
-  return [...containerFaults(workload, atStake), ...units].map((fault) => ({
-    host,
-    name: fault.name,
-    says: fault.says,
-    tie: findTie(fault, atStake),
-  }));
+  return [...judgeContainers(workload, atStake), ...judgeUnits(workload, atStake)].flatMap((one) => {
+    const { name, verdict, since } = one;
+    if (!isAbsence(verdict) || verdict.state === 'unknown') return [];
+    const isPassing = verdict.state !== 'failed' && workload.now - since < START_TIME;
+    return { host, name, verdict, isPassing, tie: findTie(one, atStake) };
+  });
 }
 
 /** The same within a change, where the comparison has the say about all that it follows. */
@@ -125,18 +143,22 @@ export function findUnattended(
 ): readonly OutApplication[] {
   const out = findOut(context, host, atStake);
   if (savedBaseline(context.saved, host)?.backAt === null) return out;
-  const followed = new Set(
-    compareOn(context, host).flatMap(({ application, current, verdict }) =>
-      verdict.state === 'ended' ? [] : [application.name, current?.name],
-    ),
-  );
+  // What is back may still wait for something, such as a unit for its first container.
+  const isSettled = ({ name, verdict: now }: OutApplication) =>
+    compareOn(context, host).some(
+      ({ application, current, verdict: { state } }) =>
+        (application.name === name || current?.name === name) &&
+        state !== 'ended' &&
+        !(state === 'back' && now.state === 'recovering'),
+    );
   const unawaited = findMissing(context, host)
     .filter(({ response }) => response === 'warn')
-    .map(({ application, current, verdict: { says } }) => ({
+    .map(({ application, current, verdict }) => ({
       host,
       name: application.name,
-      says,
+      verdict,
+      isPassing: false,
       tie: findTie(current ?? { name: application.name }, atStake),
     }));
-  return [...unawaited, ...out.filter(({ name }) => !followed.has(name))];
+  return [...unawaited, ...out.filter((one) => !isSettled(one))];
 }

@@ -2,6 +2,7 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { isWeaveStopped, withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { findHook, runsHooks } from '../hooks/state.ts';
 import { changeState, defineState, flagField, listField, type SavedState, saveEach } from '../saved-state.ts';
 import {
   alsoReading,
@@ -30,7 +31,7 @@ import { workloadOn } from './workload.ts';
 // Makes every change that stops or resets weave watch the applications of all peers.
 
 const siteState = defineState({
-  /** Empty if the pre-check has found no application, which spares the readings around each stop. */
+  /** Empty if the pre-check has found no application and no hook after-start, which spares the readings around each stop. */
   hosts: listField('application-hosts'),
   /** Set if it has found units or health checks, which take their time. */
   hasSlowOnes: flagField('applications-awaited'),
@@ -38,8 +39,9 @@ const siteState = defineState({
 
 function surveySite(context: CheckContext, peers: readonly HostAddress[]): SavedState {
   const all = peers.flatMap((id) => listApplications(workloadOn(context, id)));
-  if (all.length === 0 && !peers.some((id) => hasAnythingAtStake(context, id)))
-    return siteState.write({ hosts: [] });
+  const mayMatter = (id: HostAddress) =>
+    hasAnythingAtStake(context, id) || findHook(context, id, 'after-start');
+  if (all.length === 0 && !peers.some(mayMatter)) return siteState.write({ hosts: [] });
   return {
     ...(all.some((one) => !isContainer(one) || one.hasCheck) && siteState.write({ hasSlowOnes: true })),
     ...saveEach(peers, (id) => openBaseline(context, id)),
@@ -185,7 +187,7 @@ export function withApplicationChecks(
   const isWatched = (id: HostAddress) =>
     isInTurn(saved, id) ||
     (!absentPeers.includes(id) &&
-      (siteState.read(saved).hosts?.length !== 0 || savedBaseline(saved, id) !== null));
+      (siteState.read(saved).hosts?.length !== 0 || runsHooks(saved) || savedBaseline(saved, id) !== null));
   const site = {
     hosts: withoutLeftOutHosts({ saved }, peers).filter(isWatched),
     resetHosts: resetHostsOf(steps),

@@ -52,6 +52,8 @@ export type CheckResult = {
    * is compared with a reviewed one.
    */
   readonly varies?: true;
+  /** Set for a warning that asks nothing, because a later step waits until its cause has passed. */
+  readonly isAwaitedLater?: true;
   /**
    * Set if the change is not meant for this case at all. Other failures then only follow from that, and are
    * not shown.
@@ -165,7 +167,8 @@ export const resultKey = (result: CheckResult, exceptHost?: HostAddress): string
 export const isBlocking = ({ level }: CheckResult): boolean => level === 'block' || level === 'unknown';
 
 /** Whether a result lets its step begin without a question. */
-export const needsNoAnswer = ({ level }: CheckResult): boolean => level === 'pass' || level === 'unchecked';
+export const needsNoAnswer = ({ level, isAwaitedLater }: CheckResult): boolean =>
+  level === 'pass' || level === 'unchecked' || (level === 'warn' && isAwaitedLater === true);
 
 /** Whether every check passed without a warning, which the result of a step requires. */
 export const allPass = (checks: readonly CheckRecord[]): boolean =>

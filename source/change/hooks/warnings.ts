@@ -8,7 +8,6 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
 import { hostAddresses } from '../steps/step.ts';
-import { describeDebt } from './debt.ts';
 import { describeFlaws } from './describe.ts';
 import { canRun, findHook, type HookHosts, hooksOn, plannedHosts } from './state.ts';
 
@@ -55,11 +54,6 @@ const hasHooksOfPeers = (id: HostAddress, peers: readonly HostAddress[]): Check 
     );
   });
 
-const isInService = (host: HostConfig): Check =>
-  warning(`hook-owed:${host.address}`, msg`${hostRef(host.address)} owes no hook`, (context) =>
-    hooksOn(context, host.address)?.debt ? warn(describeDebt(context, host)) : null,
-  );
-
 /** Returns the checks of a plan. The hosts `joining` are new. */
 export function hookWarnings(
   hosts: readonly HostConfig[],
@@ -68,13 +62,7 @@ export function hookWarnings(
 ): readonly Check[] {
   const all = hostAddresses(hosts);
   const peers = all.filter((id) => !joining.includes(id));
-  // A host that is still drained matters if another is drained beside it.
-  const bystanders = hosts.filter(({ address }) => due['before-stop'].some((id) => id !== address));
-  return [
-    ...all.flatMap((id) => hooksCanRun(id, due)),
-    ...joining.map((id) => hasHooksOfPeers(id, peers)),
-    ...bystanders.map(isInService),
-  ];
+  return [...all.flatMap((id) => hooksCanRun(id, due)), ...joining.map((id) => hasHooksOfPeers(id, peers))];
 }
 
 /** Warns of hooks that were installed or mended on these hosts after the pre-check. */

@@ -129,8 +129,11 @@ export const checkText = ({ text, parts }: Check, clusterOptions: string | undef
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
-/** The checks that warned in earlier releases of what may need no warning now: observers, and the shared password. */
-const NOW_EXPECTED = /^observers$|\/hidden$/;
+/**
+ * The checks that warned in earlier releases of what may need no warning now: observers, and the shared password. Of a
+ * hook that is owed, `out-elsewhere` warns now.
+ */
+const NOW_EXPECTED = /^observers$|\/hidden$|^hook-owed:/;
 
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (

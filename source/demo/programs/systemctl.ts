@@ -153,8 +153,15 @@ const controlWeave: StandIn = async (machine, args) => {
 /** The simulated systemctl. */
 export const systemctl: StandIn = (machine, args) => {
   if (args[0] === 'show') return show(machine, args);
-  if (args.includes('--state=failed,auto-restart'))
-    return result(0, lines(machine.services.flatMap(({ unit, state }) => (state === 'failed' ? unit : []))));
+  if (args.includes('--state=failed,activating,deactivating'))
+    return result(
+      0,
+      lines(
+        machine.services.flatMap(({ unit, state }) =>
+          state === 'active' || state === 'inactive' ? [] : unit,
+        ),
+      ),
+    );
   const service = findService(machine, args.at(-1));
   return service ? controlService(service, args) : controlWeave(machine, args);
 };

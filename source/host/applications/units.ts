@@ -14,6 +14,10 @@ export const DEPENDENCIES = {
   wants: ['Wants'],
 } as const;
 
+export const STATE_CHANGES = ['InactiveExit', 'ActiveEnter', 'ActiveExit', 'InactiveEnter'].map(
+  (change) => `${change}Timestamp`,
+);
+
 /** The targets of systemd that every boot reaches. */
 export const BOOT_TARGETS = ['multi-user', 'graphical', 'basic', 'sysinit', 'timers', 'sockets', 'paths'].map(
   (name) => `${name}.target`,
@@ -42,6 +46,8 @@ export type RelatedUnit = Readonly<Record<keyof typeof DEPENDENCIES | 'after', r
   readonly restartCount: number;
   readonly activeAt: number | null;
   readonly inactiveAt: number | null;
+  /** When it last began or ended a start or a stop; 0 if that is not known. */
+  readonly changedAt: number;
   /** The last line that it logged before it failed, redacted. */
   readonly error: string | null;
 };
@@ -94,6 +100,7 @@ function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUni
     restartCount: parseInteger(word('NRestarts')) ?? 0,
     activeAt: parseTimestamp(properties.get('ActiveEnterTimestamp')),
     inactiveAt: parseTimestamp(properties.get('InactiveEnterTimestamp')),
+    changedAt: Math.max(...STATE_CHANGES.map((name) => parseTimestamp(properties.get(name)) ?? 0)),
     error: redactError(clean(errors.get(name) ?? '', 300)) || null,
     stops: units(DEPENDENCIES.stops),
     startedBy: units(DEPENDENCIES.startedBy),

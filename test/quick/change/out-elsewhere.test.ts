@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { needsNoAnswer } from '../../../source/change/checks/result.ts';
+import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { resetPeer } from '../../../source/change/procedures/reset.ts';
-import { FAILED, STOPPED, state, unit } from '../../support/cluster/applications.ts';
+import { NO_HOOKS } from '../../../source/host/hooks.ts';
+import { FAILED, STOPPED, stampAt, state, unit } from '../../support/cluster/applications.ts';
 import { container } from '../../support/cluster/containers.ts';
 import { known } from '../../support/cluster/host-facts.ts';
 import { stepOf } from '../../support/cluster/world.ts';
@@ -27,6 +30,8 @@ const onH2 = contextAt(0, [...shop(), member('store2')]);
 const withH1 = (lines: Lines, others = onH2) => contextAt(5, [weave(), ...lines], 'h1', {}, others);
 const inPlan = (context: CheckContext, change = restart) => objections(change, 'preflight', context, {});
 const STOP = { status: 'exited 0' };
+const HANGING = 'ActiveState=activating;SubState=start-pre';
+const JUST_BEGUN = `${HANGING};InactiveExitTimestamp=${stampAt(-10)}`;
 const sick = member('store1', { health: 'unhealthy' });
 
 describe('the plan of a stop on h2', () => {
@@ -39,17 +44,17 @@ describe('the plan of a stop on h2', () => {
     [
       'a stopped one with a restart policy and the same image',
       [member('kv', STOP)],
-      'kv on h1 is not running. It has the same image as store2 on h2.',
+      'kv on h1 is not running (exit code 0). It has the same image as store2 on h2.',
     ],
     [
       'a stopped replica with only a health check',
       [member('store1', { ...STOP, policy: 'no' })],
-      'store1 on h1 is not running.',
+      'store1 on h1 is not running (exit code 0).',
     ],
     [
       'one with neither',
       [member('store1', { ...STOP, policy: 'no', health: 'none' })],
-      'store1 on h1 is not running.',
+      'store1 on h1 is not running (exit code 0).',
     ],
     [
       'a failed unit that runs containers',
@@ -57,6 +62,27 @@ describe('the plan of a stop on h2', () => {
       'kv.service on h1 has failed.',
     ],
     ['a stopped unit that runs on h2', shop(STOPPED), 'shop.service on h1 is not running.'],
+    ['a unit that hangs in its start', shop(HANGING), 'shop.service on h1 is starting.'],
+    ['one that hangs in its stop', shop('ActiveState=deactivating'), 'shop.service on h1 is still stopping.'],
+    ['one whose start is only queued', shop(STOPPED, 'Job=7'), 'shop.service on h1 is starting.'],
+    [
+      'one in a state of which we know nothing',
+      shop('ActiveState=odd'),
+      'shop.service on h1 is in the state odd.',
+    ],
+    ...['created', 'removing', 'dead', 'odd'].map((status): [string, Lines, string] => [
+      `a replica that is ${status}`,
+      [
+        member('store1', { status: `${status} 0`, policy: 'no' }),
+        member('store0', { ...STOP, policy: 'no' }),
+      ],
+      `store1 on h1 is not running (${status}).`,
+    ]),
+    [
+      'one whose first health check takes for ever',
+      [member('store1', { health: 'starting' })],
+      'store1 on h1 has started, and is not healthy yet.',
+    ],
     [
       "a host that can't list its containers",
       ['! container-states failed docker'],
@@ -71,6 +97,8 @@ describe('the plan of a stop on h2', () => {
       'an old version beside its successor',
       [member('store0', { ...STOP, image: 'etcd:old' }), member('store1', { started: -600 })],
     ],
+    ['a job that is at work', shop(HANGING, 'Type=oneshot')],
+    ['a unit that reloads', shop('ActiveState=reloading')],
     ['a failed unit that has nothing to do with containers', [unit('logrotate.service', FAILED)]],
   ])("doesn't warn of %s", (_, lines) => expect(inPlan(withH1(lines))).toBe(''));
 
@@ -90,6 +118,23 @@ describe('the plan of a stop on h2', () => {
   ])('of %s', (_, change, others, warns) =>
     expect(inPlan(withH1([sick], others), change) !== '').toBe(warns),
   );
+
+  it.each([
+    ['a short start, but asks nothing', JUST_BEGUN, true],
+    ['a long one, and asks', HANGING, false],
+  ])('names %s', (_, properties, asksNothing) => {
+    const guard = stepOf(restart, 'preflight').preconditions.filter(({ id }) => id === 'out-elsewhere');
+    const results = runChecks(guard, withH1(shop(properties)));
+    expect(results.map((one) => [one.level, needsNoAnswer(one)])).toEqual([['warn', asksNothing]]);
+  });
+
+  it('warns of an active unit without the container that its replica has', () => {
+    const running = shop('RunsContainers=yes');
+    const keeping = [...running, state('web', { owner: 'shop.service' })];
+    const others = contextAt(0, keeping);
+    expect(inPlan(withH1(running, others))).toContain('warn: shop.service on h1 runs no container.');
+    expect(inPlan(withH1(keeping, others))).toBe('');
+  });
 
   it('names first what is connected, then what shares a name or an image', () => {
     const open = [
@@ -148,9 +193,53 @@ describe('the stop itself', () => {
       /^warn: store1 on h1 was deleted.*store2 on h2/,
     ],
     [
+      'waits for a short start that the plan has named',
+      [shop(JUST_BEGUN)],
+      /^block: shop.service on h1 is starting/,
+    ],
+    [
+      'and until the unit has run for a while',
+      [shop(JUST_BEGUN), shop(`UnitFileState=enabled;ActiveEnterTimestamp=${stampAt(3)}`)],
+      /^block: .*must keep running/,
+    ],
+    ['but no longer', [shop(JUST_BEGUN), shop()], /^$/],
+    [
+      'asks once that start hangs',
+      [shop(JUST_BEGUN), shop(HANGING)],
+      /^warn: shop.service on h1 is starting/,
+    ],
+    ["doesn't ask again about a start that hung in the plan", [shop(HANGING)], /^$/],
+    [
       'waits for a replica that is starting',
-      [[member('store1', { health: 'starting' })]],
+      [[member('store1', { health: 'starting', started: -20 })]],
       /^block: .*not healthy yet/,
     ],
   ])('%s', (_, readings, text) => expect(atStop(...readings)).toMatch(text));
+});
+
+describe('a host that owes after-start, on a site without applications', () => {
+  const afterStart = { name: 'after-start', digest: 'd', flaws: [] } as const;
+  const site = (owes: boolean, on = 'h1') =>
+    withFacts(contextAt(0, [weave()]), on, {
+      hooks: known({ ...NO_HOOKS, hooks: [afterStart], debt: owes ? { failure: null } : null }),
+    });
+  const OWES = /^warn: h1 still owes its hook after-start/;
+
+  it.each([restart, changeOf('remove-peer', five, 'h2'), changeOf('restart-all', five)])(
+    'is out in the plan of $kind',
+    (change) => expect(inPlan(site(true), change)).toMatch(OWES),
+  );
+
+  it('is not out for its own stop', () => expect(inPlan(site(true, 'h2'))).toBe(''));
+
+  it.each<[string, readonly boolean[], RegExp]>([
+    ['is out at the stop of another host', [false, true], OWES],
+    ['unless that was accepted', [true, true], /^$/],
+    ['which holds only until it has paid', [true, false, true], OWES],
+  ])('%s', (_, [first = false, ...later], text) => {
+    let saved = plannedState(restart, site(first));
+    for (const owes of later)
+      saved = { ...saved, ...stepOf(restart, 'stop', saved).observe?.({ ...site(owes), saved }, 0) };
+    expect(objections(restart, 'stop', site(true), saved)).toMatch(text);
+  });
 });

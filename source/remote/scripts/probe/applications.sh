@@ -64,9 +64,9 @@ show_units() {
   fi
 }
 
-# Prints the services that have failed. Such a one may have left neither a process nor a container to find it by.
-list_failed_services() {
-  listed=$($long_timeout systemctl list-units --type=service --state=failed,auto-restart --no-legend --full) || return
+# Prints the services that have failed, or are starting or stopping. Such a one may have neither a process nor a container to find it by.
+list_unsettled_services() {
+  listed=$($long_timeout systemctl list-units --type=service --state=failed,activating,deactivating --no-legend --full) || return
   printf '%s\n' "$listed" | awk 'NR <= 200 && match($0, /[^ ]+\.service/) { print substr($0, RSTART, RLENGTH) }'
 }
 
@@ -85,7 +85,7 @@ walk_units() {
 }
 
 # read_related_units UNIT...: sets $related to weave's unit and these, to those that stop with them or would start them,
-# to what the stopping ones need, and to the failed services.
+# to what the stopping ones need, and to the unsettled services.
 read_related_units() {
   seen=' ' related=
   walk_units '' "$unit" || return
@@ -94,7 +94,7 @@ read_related_units() {
   needed=$(linked_units "$NEED_PROPERTIES" "$related")
   related=$own$related seen="$seen$BOOT_TARGETS "
   walk_units "$START_PROPERTIES" $(linked_units "$START_PROPERTIES" "$related") || return
-  failed_services=$(list_failed_services) && walk_units '' $needed $failed_services
+  unsettled=$(list_unsettled_services) && walk_units '' $needed $unsettled
 }
 
 # Prints a line for each container. Docker keeps silent about one that waits for an address, so a timeout here doesn't
