@@ -9,18 +9,36 @@ const UNIT_PROPERTIES = [
   ...new Set(Object.values(DEPENDENCIES).flat()),
 ];
 
-/** The labels by which Compose, Swarm, Amazon ECS, Nomad and Kamal name a service. Compose's project comes first. */
-const SERVICE_LABELS = [
-  ...['com.docker.compose.project', 'com.docker.compose.service', 'com.docker.swarm.service.name'],
-  ...['com.amazonaws.ecs.task-definition-family', 'com.amazonaws.ecs.container-name'],
-  ...['com.hashicorp.nomad.job_name', 'com.hashicorp.nomad.task_name', 'service', 'role'],
+const COMPOSE_LABELS = ['com.docker.compose.project', 'com.docker.compose.service'];
+
+/** The labels by which Swarm, Amazon ECS and Nomad name a service. */
+const SCHEDULER_LABELS = [
+  ...['com.docker.swarm.service.name', 'com.amazonaws.ecs.task-definition-family'],
+  ...['com.amazonaws.ecs.container-name', 'com.hashicorp.nomad.job_name', 'com.hashicorp.nomad.task_name'],
+];
+
+const TASK_LABELS = [
+  ...SCHEDULER_LABELS,
+  ...['com.docker.swarm.task.id', 'com.amazonaws.ecs.task-arn', 'com.hashicorp.nomad.alloc_id'],
 ];
 
 const label = (name: string): string => `(index .Config.Labels "${name}")`;
 
-/** What `compose run` starts has the labels of its service, but is no replica of it. */
-const unlessOneOff = (template: string, otherwise: string): string =>
-  `{{if eq ${label('com.docker.compose.oneoff')} "True"}}${otherwise}{{else}}${template}{{end}}`;
+const words = (names: readonly string[]): string =>
+  names.map((name) => `{{urlquery ${label(name)}}}`).join('/');
+
+/** Compose and Kamal label their images, too, which any job inherits. Only a service has `oneoff=False`, or a role. */
+const ifComposed = (template: string, otherwise: string): string =>
+  `{{if eq ${label('com.docker.compose.oneoff')} "False"}}${template}{{else}}${otherwise}{{end}}`;
+
+/** Compose's project comes first. */
+const SERVICE = [
+  ifComposed(words(COMPOSE_LABELS), '/'),
+  words(SCHEDULER_LABELS),
+  `{{if ${label('role')}}}${words(['service', 'role'])}{{end}}`,
+].join('/');
+
+const POLICY = `{{if .HostConfig.AutoRemove}}rm{{else if or ${TASK_LABELS.map(label).join(' ')}}}task{{else}}{{or .HostConfig.RestartPolicy.Name "no"}}{{end}}`;
 
 /** What `scripts/probe/applications.sh` asks systemd and Docker, by the name of its variable. */
 export const APPLICATION_QUERIES = {
@@ -34,12 +52,11 @@ export const APPLICATION_QUERIES = {
     '{{printf "%.12s" .ID}} {{.Name}} {{.State.Status}} {{.State.ExitCode}}',
     '{{.RestartCount}} {{.State.StartedAt}} {{.State.FinishedAt}}',
     '{{with .State.Health}}{{.Status}}{{range .Log}} {{.ExitCode}},{{json .Start}}{{end}}{{else}}none{{end}}',
-    '| {{.Config.Image}} {{if .HostConfig.AutoRemove}}rm{{else}}{{or .HostConfig.RestartPolicy.Name "no"}}{{end}}',
-    '{{with .Config.Healthcheck}}{{json .Interval}}{{else}}0{{end}}',
-    unlessOneOff(
-      `${SERVICE_LABELS.map((name) => `{{urlquery ${label(name)}}}`).join('/')} {{json ${label('com.docker.compose.project.working_dir')}}}`,
-      '/ ""',
-    ),
+    `| {{.Config.Image}} ${POLICY}`,
+    // An older client fails at a field that it doesn't know, such as StartInterval.
+    '{{with .Config.Healthcheck}}{{json .Interval}},{{urlquery (json .)}}{{else}}0{{end}}',
+    SERVICE,
+    ifComposed(`{{json ${label('com.docker.compose.project.working_dir')}}}`, '""'),
   ].join(' '),
   EXIT_FORMAT: [
     '{{printf "%.12s" .Actor.ID}} {{index .Actor.Attributes "exitCode"}} {{.Time}}',

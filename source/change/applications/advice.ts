@@ -43,7 +43,9 @@ export function containerActions(
   before: Attachment | null,
   wasReset: boolean,
 ): readonly ContainerAction[] {
-  const { name } = container;
+  const { name, isTask } = container;
+  // A task that is started by hand would run beside its replacement.
+  if (isTask && !(isRunning(container) && before?.method === 'attach')) return [];
   const start = isRunning(container) ? [] : [{ verb: 'start', name } as const];
   switch (before?.method) {
     case 'proxy':

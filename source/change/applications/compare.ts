@@ -118,11 +118,19 @@ const hasCrashedAtRestart = (left: SeenContainer | undefined, { baseline }: Host
   left.exit.at >= baseline.stoppedAt &&
   !ORDERLY_EXITS.includes(left.exit.code);
 
+/** Whether a reboot, or a restart of Docker, may have ended a container. Both make Docker forget its events. */
+function wasEndedByWork(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
+  const { stop, backAt } = host.baseline;
+  if (stop !== 'open') return false;
+  if (left === undefined) return before.role === 'service' && !host.workload.exits.has(before.id);
+  return !left.isTask && (backAt === null || left.exit.at < backAt);
+}
+
 /** Whether a container that no longer runs has done its work, or never depended on weave. */
 function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
   const { role, hasCheck } = before;
   if (role === 'job') return true;
-  if (isBystander(before)) return !hasCrashedAtRestart(left, host);
+  if (isBystander(before)) return !hasCrashedAtRestart(left, host) && !wasEndedByWork(before, left, host);
   if (role === 'service' || isOwed(before) || (left && hasPassedCheck(left))) return false;
   const { stop, backAt } = host.baseline;
   const { code = 0, at = 0 } = left?.exit ?? host.workload.exits.get(before.id) ?? {};
@@ -147,7 +155,7 @@ function wasDeletedByOthers(before: ListedContainer, host: HostPair): boolean {
 }
 
 function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): Verdict {
-  const { baseline, workload } = host;
+  const { workload } = host;
   if (left?.status === 'restarting')
     return { state: 'failed', says: `keeps failing (exit code ${left.exit.code})` };
   if (hasFinished(before, left, host)) return ENDED;
@@ -155,7 +163,14 @@ function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, 
   const owner = ownerOf(workload, before);
   if (owner && isAtWork(owner, workload.now))
     return { state: 'recovering', says: `is not running yet. It belongs to ${owner.name}` };
-  const state = isPlain(before) && (baseline.stop === 'open' || isOwed(before)) ? 'lost' : 'failed';
+  if (left?.isTask)
+    return { state: 'recovering', says: 'is not running, and its scheduler has not replaced it' };
+  return judgeAbandoned(before, left, host);
+}
+
+/** Judges a container that nothing will start again. */
+function judgeAbandoned(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): Verdict {
+  const state = isPlain(before) && (host.baseline.stop === 'open' || isOwed(before)) ? 'lost' : 'failed';
   if (left === undefined)
     return wasDeletedByOthers(before, host) ? DELETED : { state, says: 'no longer exists' };
   const cause = left.status === 'exited' ? `exit code ${left.exit.code}` : left.status;

@@ -4,16 +4,24 @@ import { hostRef, joinMessages, type Message, msg } from '../../base/text/messag
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedDowntime } from '../../journal/outage.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { distinctNames, type Summary } from '../describe/row.ts';
-import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import type { Baseline } from './baseline.ts';
 import { isContainer, savedBaseline } from './baseline.ts';
-import type { Comparison } from './compare.ts';
+import { type Comparison, compareOn } from './compare.ts';
+import type { Uptime } from './health.ts';
+import { type Workload, workloadOn } from './workload.ts';
 
 // Measures how long each application was away: from the stop of weave until it ran, or was healthy, again.
 
-/** Lines of `NAME SINCE SECONDS`, and then `within` for an upper bound. SECONDS is `-` until it is seen back. */
-export const downtimeState = defineState({ lines: listField('downtimes') });
+export const downtimeState = defineState({
+  /** Lines of `NAME SINCE SECONDS`, and then `within` for an upper bound. SECONDS is `-` until it is seen back. */
+  lines: listField('downtimes'),
+  /** When applications that were deployed since the last stop joined the baseline. Their start ends no downtime. */
+  joinedAt: numberField('joined-at'),
+});
 
 type Downtime = Omit<LoggedDowntime, 'host'> & { readonly since: number };
 
@@ -31,43 +39,88 @@ const savedDowntimes = (saved: SavedState, id: HostAddress): readonly Downtime[]
 const formatDowntime = ({ name, since, seconds, isUpperBound }: Downtime): string =>
   `${name} ${since} ${seconds ?? '-'}${isUpperBound ? ' within' : ''}`;
 
-function withVerdict(
-  all: readonly Downtime[],
-  { application: { name, role }, current, verdict, isNewcomer }: Comparison,
-  { stop, stoppedAt }: Baseline,
-): readonly Downtime[] {
-  const isDeployment = stop === 'elsewhere' && current !== undefined && current.name !== name;
-  const own = all.find((one) => one.name === name && (one.seconds === null || one.since === stoppedAt));
-  const isOpen = own?.seconds === null;
-  if (
-    isNewcomer ||
-    isDeployment ||
-    role === 'job' ||
-    verdict.state === 'ended' ||
-    verdict.state === 'deleted'
-  )
-    return isOpen ? all.filter((one) => one !== own) : all;
-  const since = own?.since ?? stoppedAt;
-  const replace = (next: Downtime) => (own ? all.map((one) => (one === own ? next : one)) : [...all, next]);
-  if (['failed', 'recovering', 'lost'].includes(verdict.state))
-    return replace({ name, since, seconds: null });
-  if (verdict.uptime === undefined || (own && !isOpen)) return all;
-  const { since: upSince, isUpperBound } = verdict.uptime;
-  // On another host, health checks that Docker has forgotten are no sign of an outage.
-  const wasAway = upSince > since && (isOpen || stop !== 'elsewhere' || !isUpperBound);
-  if (!wasAway) return all.filter((one) => one !== own);
-  return replace({ name, since, seconds: Math.ceil((upSince - since) / 1000), isUpperBound });
+/** What the downtimes of a host are measured against. */
+type Scene = {
+  readonly baseline: Baseline;
+  readonly workload: Workload;
+  readonly weaveStartedAt: number;
+  readonly joinedAt: number;
+};
+
+/** On a host whose weave kept running, an application that has ended was away only from then on. */
+function awaySince({ application, current }: Comparison, { baseline, workload }: Scene): number {
+  if (baseline.stop !== 'elsewhere') return baseline.stoppedAt;
+  const endedAt = isContainer(application)
+    ? (workload.exits.get(application.id) ?? current?.exit)?.at
+    : workload.units?.get(application.name)?.inactiveAt;
+  return Math.max(baseline.stoppedAt, endedAt ?? 0);
 }
 
-/** Returns, as saved state, the downtimes of a host after this comparison. */
-export function saveDowntimes(
-  saved: SavedState,
-  id: HostAddress,
-  baseline: Baseline,
-  compared: readonly Comparison[],
-): SavedState {
-  const before = savedDowntimes(saved, id);
-  const after = compared.reduce((all, one) => withVerdict(all, one, baseline), before);
+/** A container that came up before weave did had no network until then, or until it was attached by hand. */
+function servingSince(
+  { application }: Comparison,
+  uptime: Uptime,
+  { baseline, weaveStartedAt }: Scene,
+): Uptime {
+  const attachment = isContainer(application) && baseline.stop !== 'elsewhere' && application.attachment;
+  if (!attachment || !(uptime.since < weaveStartedAt)) return uptime;
+  return attachment.method === 'attach'
+    ? { since: baseline.backAt ?? weaveStartedAt, isUpperBound: true }
+    : { since: weaveStartedAt };
+}
+
+function isMeasured({ application, current, verdict, isNewcomer }: Comparison, { baseline }: Scene): boolean {
+  const isDeployment =
+    baseline.stop === 'elsewhere' && current !== undefined && current.name !== application.name;
+  return !(
+    isNewcomer ||
+    isDeployment ||
+    application.role === 'job' ||
+    ['ended', 'deleted'].includes(verdict.state)
+  );
+}
+
+/** Returns the downtime of an application after this comparison, given the one that was `open`; null if it has none. */
+function measure(one: Comparison, open: Downtime | undefined, scene: Scene): Downtime | null {
+  const {
+    application: { name },
+    verdict,
+  } = one;
+  if (!isMeasured(one, scene)) return null;
+  const since = open?.since ?? awaySince(one, scene);
+  if (['failed', 'recovering', 'lost'].includes(verdict.state)) return { name, since, seconds: null };
+  const uptime = 'uptime' in verdict ? verdict.uptime : undefined;
+  if (uptime === undefined) return open ?? null;
+  // On another host, health checks that Docker has forgotten are no sign of an outage.
+  const isSign =
+    uptime.since > scene.joinedAt && (scene.baseline.stop !== 'elsewhere' || !uptime.isUpperBound);
+  if (uptime.since <= since || !(open || isSign)) return null;
+  const { since: end, isUpperBound } = servingSince(one, uptime, scene);
+  return { name, since, seconds: Math.ceil((end - since) / 1000), isUpperBound };
+}
+
+function withVerdict(all: readonly Downtime[], one: Comparison, scene: Scene): readonly Downtime[] {
+  const own = all.find(
+    ({ name, since, seconds }) =>
+      name === one.application.name && (seconds === null || since >= scene.baseline.stoppedAt),
+  );
+  if (own === undefined) return [...all, ...[measure(one, undefined, scene) ?? []].flat()];
+  const next = measure(one, own, scene);
+  // A relapse opens a downtime again.
+  const isFinal = own.seconds !== null && next?.seconds !== null;
+  return isFinal ? all : all.flatMap((other) => (other === own ? (next ?? []) : other));
+}
+
+/** Returns, as saved state, the downtimes of a host as it is now. */
+export function saveDowntimes(context: CheckContext, id: HostAddress, baseline: Baseline): SavedState {
+  const scene = {
+    baseline,
+    workload: workloadOn(context, id),
+    weaveStartedAt: Date.parse(lookUpHost(context, id).container?.startedAt ?? ''),
+    joinedAt: downtimeState.read(context.saved, id).joinedAt ?? 0,
+  };
+  const before = savedDowntimes(context.saved, id);
+  const after = compareOn(context, id).reduce((all, one) => withVerdict(all, one, scene), before);
   return before.length + after.length === 0
     ? {}
     : downtimeState.write({ lines: after.map(formatDowntime) }, id);

@@ -70,7 +70,7 @@ export const judgeUptime = (since: number, now: number): Verdict =>
 
 /** Judges the health checks of a running container around a stop of weave. */
 export function judgeHealth(
-  { health, checks, checkInterval, startedAt }: ContainerState,
+  { health, checks, checkInterval, startPeriod, startInterval, startedAt }: ContainerState,
   { stoppedAt, backAt }: { readonly stoppedAt: number; readonly backAt: number | null },
   now: number,
 ): Verdict {
@@ -79,7 +79,9 @@ export function judgeHealth(
   const lastFailure = own.findLast(({ hasPassed }) => !hasPassed);
   const passed = own.filter(({ at }) => at > (lastFailure?.at ?? 0));
   const [first, last] = [passed[0], passed.at(-1)];
-  const dueIn = Math.max(0, (own.at(-1)?.at ?? startedAt) + checkInterval - now);
+  const checkedAt = own.at(-1)?.at ?? startedAt;
+  const isInStartPeriod = health === 'starting' && checkedAt - startedAt < startPeriod;
+  const dueIn = Math.max(0, checkedAt + (isInStartPeriod ? startInterval : checkInterval) - now);
   if (health === 'unhealthy') return { state: 'recovering', says: 'is unhealthy', dueIn };
   if (health !== 'healthy')
     return { state: 'recovering', says: 'has started, and is not healthy yet', dueIn };

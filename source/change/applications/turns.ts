@@ -16,7 +16,7 @@ import {
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
 import { saveDecision } from './decisions.ts';
-import { saveDowntimes } from './downtimes.ts';
+import { downtimeState, saveDowntimes } from './downtimes.ts';
 import { endedState } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
@@ -102,8 +102,12 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
     isOver(one) || hasMoved(one) ? one.application.name : [],
   );
   const { names = [] } = endedState.read(saved, id);
+  const applications = renewList(context, id, baseline);
+  const hasGrown =
+    mergeApplications(baseline.applications, applications).length > baseline.applications.length;
   return {
-    ...saveBaseline({ ...baseline, stop: 'elsewhere', applications: renewList(context, id, baseline) }, id),
+    ...saveBaseline({ ...baseline, stop: 'elsewhere', applications }, id),
+    ...(hasGrown && downtimeState.write({ joinedAt: Math.round(workloadOn(context, id).now) }, id)),
     ...saveAddressChanges(context, id),
     ...(ended.length > 0 && endedState.write({ names: [...new Set([...names, ...ended])] }, id)),
     ...(baseline.isPartial && saveDecision(saved, 'waived', [{ host: id, name: WHOLE_LIST }])),
@@ -166,6 +170,6 @@ export function observeHost(context: CheckContext, id: HostAddress, since: Milli
   const hasOutage = baseline !== null && baseline.backAt !== null && baseline.backAt !== NEVER_STOPPED;
   return {
     ...forgetRecovered(context, id),
-    ...(hasOutage && saveDowntimes(context.saved, id, baseline, compareOn(context, id))),
+    ...(hasOutage && saveDowntimes(context, id, baseline)),
   };
 }

@@ -100,12 +100,18 @@ function deletionIssue(
   const names = new Set(
     gone.flatMap((one) => [nameStem(one.name), ...(isContainer(one) ? one.aliases : [])]),
   );
+  const isVersion = (name: string) => gone.some((one) => name.replace(/[-_.][^-_.]+$/, '') === one.name);
   const serving = hosts.flatMap((host) => {
     const workload = workloadOn(context, host);
     return runningContainers(workload)
-      .filter((one) => [nameStem(one.name), ...one.aliases].some((name) => names.has(name)))
-      .filter((one) => one.health !== 'starting' && containerFault(one, workload.now) === null)
-      .map(({ name }) => msg`${name} on ${hostRef(host)}`);
+      .filter(
+        (one) => [nameStem(one.name), ...one.aliases].some((name) => names.has(name)) || isVersion(one.name),
+      )
+      .filter((one) => containerFault(one, workload.now) === null)
+      .map(
+        ({ name, health }) =>
+          msg`${name} on ${hostRef(host)}${health === 'starting' ? ' (not healthy yet)' : ''}`,
+      );
   });
   const more = serving.length > MAX_DESCRIBED ? ` and ${serving.length - MAX_DESCRIBED} more` : '';
   const left =

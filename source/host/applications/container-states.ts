@@ -25,8 +25,12 @@ type ContainerTraits = {
   readonly hasRestartPolicy: boolean;
   /** Set by `docker run --rm`. */
   readonly isAutoRemoved: boolean;
-  /** In ms. */
+  /** Set for a task of Swarm, Amazon ECS or Nomad, which replace a container and never start it again. */
+  readonly isTask: boolean;
+  /** In ms. Until its first good check, but at most for `startPeriod`, Docker checks every `startInterval`. */
   readonly checkInterval: number;
+  readonly startPeriod: number;
+  readonly startInterval: number;
   /** What the labels of Compose or a scheduler call its service. */
   readonly service: string | null;
 };
@@ -68,12 +72,17 @@ export const formatContainerRef = ({ id, name, unit, isUnnamed }: ContainerRef):
 const DEFAULT_CHECK_INTERVAL = 30_000;
 
 function parseTraits(line = ''): ContainerTraits {
-  const [image = '', policy = 'no', nanoseconds, labels = ''] = line.split(' ');
+  const [image = '', policy = 'no', times = '', labels = ''] = line.split(' ');
+  const [interval, startPeriod, startInterval] = times.split(',').map((time) => Number(time) / 1e6);
+  const checkInterval = interval || DEFAULT_CHECK_INTERVAL;
   return {
     image: clean(image, 200),
-    hasRestartPolicy: policy !== 'no' && policy !== 'rm',
+    hasRestartPolicy: !['no', 'rm', 'task'].includes(policy),
     isAutoRemoved: policy === 'rm',
-    checkInterval: Number(nanoseconds) / 1e6 || DEFAULT_CHECK_INTERVAL,
+    isTask: policy === 'task',
+    checkInterval,
+    startPeriod: startPeriod || 0,
+    startInterval: startInterval || checkInterval,
     service: clean(labels.split('/').filter(Boolean).join('/'), 200) || null,
   };
 }

@@ -1,13 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { currentDowntimes } from '../../../source/change/applications/downtimes.ts';
 import { describeEnded } from '../../../source/change/applications/ended.ts';
+import { judgeHealth } from '../../../source/change/applications/health.ts';
 import {
   describeMissingApplications,
   describeUncompared,
 } from '../../../source/change/applications/problems.ts';
 import { waiveApplications } from '../../../source/change/applications/wait.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
-import { exitEvent, FAILED, STOPPED, stampAt, state, timeAt } from '../../support/cluster/applications.ts';
+import { knownValue } from '../../../source/host/facts/known.ts';
+import {
+  applicationsOf,
+  exitEvent,
+  FAILED,
+  STOPPED,
+  stampAt,
+  state,
+  timeAt,
+} from '../../support/cluster/applications.ts';
 import { container } from '../../support/cluster/containers.ts';
 import { host, stepOf } from '../../support/cluster/world.ts';
 import {
@@ -404,6 +414,13 @@ describe('after the start', () => {
       [[byHand], [{ ...byHand, brokenLink: { name: 'vethwepl9', fault: 'off-bridge' } }]],
       'is cut off from the bridge. Run on h2: ip link set vethwepl9 master weave up',
     ],
+    [
+      'is stopped, and never was on the weave network',
+      db(),
+      rebooted,
+      [[], []],
+      'is not running. Run on h2: docker start db',
+    ],
     ['is gone', db(), [weave()], undefined, 'no longer exists.'],
   ])('after a reboot, one question and the end name a container that %s', (_, before, after, links, says) => {
     const { text, settled: saved, context } = afterStart(before, after, { change: maintain, links });
@@ -413,6 +430,25 @@ describe('after the start', () => {
       `db ${says.split('.')[0]}`,
     );
     expect(describeMissingApplications({ ...contextAt(90, before), saved }, h2, [])).toEqual([]);
+  });
+
+  it("a scheduler's task is awaited after a reboot, and never started", () => {
+    const task = db({ policy: 'task', status: 'exited 0', ended: 3 });
+    const { text, saved, context } = afterStart(db({ policy: 'task' }), task, { change: maintain });
+    expect(text).toBe('block: The container db on h2 is not running, and its scheduler has not replaced it.');
+    const revival = stepOf(maintain, `containers:${h2}`, { ...saved, [`revive:${h2}`]: ['yes'] });
+    expect(commandOf(revival)?.command({ ...context, saved })).toBeNull();
+  });
+
+  it('a health check is due by its start interval while it is in its start period', () => {
+    const [line = '', traits = ''] = state('db', { health: 'starting', started: 58, interval: 30 }).split(
+      '\n',
+    );
+    const { containers } = applicationsOf(line, traits.replace(/30000000000/, '$&,60000000000,5000000000'));
+    const verdicts = (knownValue(containers) ?? []).map((one) =>
+      judgeHealth(one, { stoppedAt: 0, backAt: 0 }, timeAt(60)),
+    );
+    expect(verdicts).toMatchObject([{ dueIn: 3_000 }]);
   });
 
   it('the two lists of 0.7.0 are read as one, with its decisions', () => {
@@ -469,6 +505,33 @@ describe('after the start', () => {
     ['nothing for one that never failed', well, db({ health: 'healthy', checks: [2, 32] }), []],
   ])('the record counts %s', (_, before, after, downtimes) => {
     expect(currentDowntimes(afterStart(before, after).saved, [h2])).toMatchObject(downtimes);
+  });
+
+  it.each<[string, Lines, Turn, object]>([
+    [
+      'until weave is back, if Docker has started it before',
+      db({ started: 2 }),
+      { change: maintain },
+      { seconds: 5 },
+    ],
+    ['only from its own end on another host', db({ ended: 30, started: 33 }), elsewhere, { seconds: 3 }],
+  ])('a container was away %s', (_, after, turn, downtime) =>
+    expect(currentDowntimes(afterStart(db(), after, turn).saved, [h2, host('h4')])).toMatchObject([downtime]),
+  );
+
+  it('a deployment is no downtime, also once it has joined the list', () => {
+    const deployed = [weave(), api('v2', { started: 8 })];
+    const { settled } = afterStart([weave(), api('v1')], deployed, elsewhere);
+    const later = { ...contextAt(90, deployed, 'h4'), saved: settled };
+    const saved = { ...settled, ...stepOf(restart, 'summary', settled).observe?.(later, 0) };
+    expect(currentDowntimes(saved, [host('h4')])).toEqual([]);
+  });
+
+  it('the question about a deletion names a successor that ran before, even if it is not healthy yet', () => {
+    const next = state('web-8-v2', { health: 'starting' });
+    expect(afterStart([weave(), state('web-8'), next], [weave(), next], elsewhere).text).toContain(
+      'these still serve: web-8-v2 on h4 (not healthy yet).',
+    );
   });
 
   it('an added name follows the container that a unit makes anew, by the host or by the console', () => {

@@ -232,6 +232,19 @@ describe('the plan', () => {
     );
   });
 
+  it("offers that also for a container off the weave network, but not for a scheduler's task", () => {
+    const lines = [
+      weave(),
+      state('nginx'),
+      state('agent', { policy: 'always' }),
+      state('api', { policy: 'task' }),
+    ];
+    const attached = [container('api', { restartPolicy: 'no' })];
+    expect(planPage(maintain, contextAt(0, lines, 'h2', { attached })).join()).toMatch(
+      /Brings back nginx after/,
+    );
+  });
+
   it('is remembered by a removal, whose failure then names the unit that has started weave again', () => {
     const context = contextAt(0, shop('Restart=always'));
     const saved = plannedState(remove, context);

@@ -165,7 +165,7 @@ describe('containers', () => {
     [
       'a maintenance that all survive',
       maintenanceOf(five, 'h4'),
-      'pass: No container on h4 needs help to come back',
+      'pass: Each container on h4 comes back by itself, or this change can bring it back',
     ],
     ['a restart', changeOf('restart-peer', five, 'h2'), 'pass: No container on h2 needs help to come back'],
     ['an upgrade', changeOf('upgrade', five), 'pass: No container on h1 h2 h3 h4 h5 needs help to come back'],

@@ -149,6 +149,12 @@ it.each([
     'ExecStart={ argv[]=docker-compose -f ./shop/a.yml up ; }\nWorkingDirectory=/srv',
     'shop.service',
   ],
+  ...[
+    'docker compose --file=/srv/shop/a.yml up',
+    'docker compose --project-directory=/srv/shop/ up',
+    '/bin/sh -c cd /srv/shop && docker compose up -d',
+    '/bin/sh -c "cd /srv; exec docker-compose -f shop/a.yml up"',
+  ].map((line) => [`runs ${line}`, `ExecStart={ argv[]=${line} ; }`, 'shop.service']),
   [
     'only runs a command by Compose',
     'ExecStart={ argv[]=docker compose exec db start ; }\nWorkingDirectory=/srv/shop',
@@ -177,6 +183,16 @@ it('tells the owner by the project if an old Compose has left no folder', () => 
     '= container-traits abcdef012345 web always 0 shop/db/',
     '',
   ]);
+});
+
+it('takes the times of a health check, and leaves its command on the host', () => {
+  const check = encodeURIComponent(
+    JSON.stringify({ Test: ['hunter2 "StartPeriod":1'], StartPeriod: 60, StartInterval: 2 }),
+  );
+  const input = `@ containers\nabcdef012345 /db running 0 | web no 30,${check} / ""\n`;
+  expect(
+    execFileSync('awk', ['-f', 'source/remote/scripts/probe/applications.awk'], { input, encoding: 'utf8' }),
+  ).toContain('= container-traits abcdef012345 web no 30,60,2 /\n');
 });
 
 /** Runs shell code with the functions of the probe. */

@@ -27,7 +27,26 @@ it('runs exactly the commands that it shows, also after one has failed', () => {
     'docker restart web',
   ];
   expect(command.says).toBe(lines.join('; '));
-  expect(host.run(command)).toMatchObject({ status: 1, stdout: `${lines.join('\n')}\n` });
+  expect(host.run(command)).toMatchObject({ status: 1, stdout: `${[...lines, lines[0]].join('\n')}\n` });
+});
+
+it('starts a container again once the target of its --link runs, and attaches it only then', () => {
+  const host = stubHost({
+    systemctl: ':',
+    docker: 'case $2 in app) [ -e "$0.web" ] ;; web) [ -e "$0.db" ] ;; esac && : >"$0.$2" && echo "$@"',
+    weave: 'echo "$@"',
+  });
+  onTestFinished(host.remove);
+  const command = reviveContainers(peer, [
+    { verb: 'start', name: 'app' },
+    { verb: 'attach', name: 'app' },
+    { verb: 'start', name: 'web' },
+    { verb: 'start', name: 'db' },
+  ]);
+  expect(host.run(command)).toMatchObject({
+    status: 0,
+    stdout: 'start db\nstart web\nstart app\nattach app\n',
+  });
 });
 
 it.each([

@@ -8,7 +8,9 @@ import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
 import { describeWhenToMove } from '../../affected/relocation.ts';
+import { listApplications } from '../../applications/list.ts';
 import { applicationsOn, containerStatesOn, unitOn } from '../../applications/running.ts';
+import { runningContainers, workloadOn } from '../../applications/workload.ts';
 import { type Check, type CheckContext, check, readsOn, withReads } from '../check.ts';
 import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
@@ -138,19 +140,29 @@ const lossByResettingUnit: ContainerRisk = (context, hosts) => {
   );
 };
 
+/** Returns the services on a host that are off the weave network, and that no unit or restart policy starts again. */
+function unkeptBystanders(context: CheckContext, host: HostAddress) {
+  const workload = workloadOn(context, host);
+  const ids = listApplications(workload).flatMap((one) =>
+    one.kind === 'container' && !one.attachment && one.unit === null && one.role !== 'job' ? one.id : [],
+  );
+  return runningContainers(workload).filter((one) => ids.includes(one.id) && !one.hasRestartPolicy);
+}
+
 /** Returns the containers that a reboot leaves behind, and whether the change can offer to bring each back. */
 export const leftByReboot = (context: CheckContext, hosts: readonly HostAddress[]) =>
-  hosts
-    .filter((host) => !unitResetsWeave(context, host))
-    .flatMap((host) =>
-      attachedContainers(context, host).flatMap((container) => {
-        const why = whyLostByReboot(container);
-        if (why === null || isStartedByUnit(context, host, container)) return [];
-        const state = containerStatesOn(context, host)?.find(({ id }) => id === container.id);
-        const isOffered = state !== undefined && !state.isAutoRemoved && state.unit === null;
-        return { host, name: container.name, why: state?.isAutoRemoved ? 'deleted by --rm' : why, isOffered };
-      }),
-    );
+  hosts.flatMap((host) => {
+    const attached = (unitResetsWeave(context, host) ? [] : attachedContainers(context, host))
+      .filter((container) => !isStartedByUnit(context, host, container))
+      .map((container) => ({ ...container, why: whyLostByReboot(container) }));
+    const others = unkeptBystanders(context, host).map((one) => ({ ...one, why: 'restart policy no' }));
+    return [...attached, ...others].flatMap(({ id, name, why }) => {
+      const state = containerStatesOn(context, host)?.find((one) => one.id === id);
+      if (why === null || state?.isTask) return [];
+      const isOffered = state !== undefined && !state.isAutoRemoved && state.unit === null;
+      return { host, name, why: state?.isAutoRemoved ? 'deleted by --rm' : why, isOffered };
+    });
+  });
 
 export function describeLeftByReboot(left: ReturnType<typeof leftByReboot>): Message | null {
   if (left.length === 0) return null;
@@ -189,7 +201,9 @@ export const warnOfContainersAtRestart = (
 ): Check =>
   containerCheck(
     ids,
-    msg`No container on ${listHosts(ids)} needs help to come back`,
+    mayReboot
+      ? msg`Each container on ${listHosts(ids)} comes back by itself, or this change can bring it back`
+      : msg`No container on ${listHosts(ids)} needs help to come back`,
     (context, id) => !isWeaveStopped(context, id) && !isSpared?.(context, id),
     mayReboot ? [lossByResettingUnit, lossByReboot] : [lossByResettingUnit],
   );

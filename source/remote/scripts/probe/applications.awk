@@ -6,7 +6,7 @@
 #            of Docker) and `@ containers` (in STATE_FORMAT).
 # Output:    = related-unit NAME=VALUE;NAME=VALUE...
 #            = container-state UNIT STATE...    UNIT is `-` if none is known, and begins with `~` if found by the image
-#            = container-traits ID IMAGE POLICY CHECK-INTERVAL SERVICE-LABELS
+#            = container-traits ID IMAGE POLICY INTERVAL[,START-PERIOD,START-INTERVAL] SERVICE-LABELS
 #            ask-error UNIT                     for the first units that have failed
 
 # A backup job may name the containers of a service, so the unit with the higher rank keeps them.
@@ -19,6 +19,12 @@ function claim_project(path, unit) {
   # Before 1.25, Compose labels a container only with the folder's last part.
   sub(/.*\//, "", path)
   claim(by_project, tolower(path), unit)
+}
+
+function resolve(path, base) {
+  sub(/^\.(\/|$)/, "", path)
+  sub(/\/$/, "", path)
+  return path ~ /^\// ? path : base (path == "" ? "" : "/" path)
 }
 
 # systemd 219 shows these specifiers unexpanded.
@@ -35,20 +41,25 @@ function expand(text, unit,  prefix, instance) {
 }
 
 # Notes the containers that a command of a unit runs: by name, by the folder of a Compose project, or else by image.
-function read_command(unit, text,  count, word, at, verb, is_named, path) {
+function read_command(unit, text,  count, word, at, verb, is_named, path, here) {
   text = expand(text, unit)
   gsub(/["'\\]/, "", text)
   gsub(/;|&&|\|\|/, " ; ", text)
-  is_named = text ~ / --name[ =]/
+  gsub(/ --name=/, " --name ", text)
+  gsub(/ (-f|--file)=/, " -f ", text)
+  gsub(/ --project-directory=/, " --project-directory ", text)
+  is_named = text ~ / --name /
+  here = folder[unit]
   count = split(text, word)
   for (at = 1; at <= count; at++) {
-    if (word[at] ~ /(^|[\/=])docker-compose$/ || (verb == "docker" && word[at] == "compose")) { verb = "compose"; path = "" }
+    if (verb == "" && word[at - 1] == "cd") here = resolve(word[at], here)
+    else if (word[at] ~ /(^|[\/=])docker-compose$/ || (verb == "docker" && word[at] == "compose")) { verb = "compose"; path = "" }
     else if (verb == "" && word[at] ~ /(^|[\/=])(docker(-current)?|weave)$/) verb = "docker"
     else if (word[at] == ";") verb = ""
     else if (verb == "docker" && word[at] ~ /^(run|create|start|restart|attach|wait|stop|exec|logs)$/) verb = word[at]
     else if (verb ~ /start|attach|wait|stop/) claim(by_name, word[at], unit)
     else if (verb ~ /run|create/) {
-      if (word[at - 1] == "--name" || sub(/^--name=/, "", word[at])) claim(by_name, word[at], unit)
+      if (word[at - 1] == "--name") claim(by_name, word[at], unit)
       else if (!is_named) claim_image(word[at], unit)
     } else if (verb == "compose") {
       if (word[at - 1] == "--project-directory") path = word[at]
@@ -56,8 +67,7 @@ function read_command(unit, text,  count, word, at, verb, is_named, path) {
       else if (word[at] ~ /^(exec|run|pull|logs)$/) verb = "other"
       else if (word[at] ~ /^(up|start)$/) {
         verb = "up"
-        sub(/^\.(\/|$)/, "", path)
-        claim_project(path ~ /^\// ? path : folder[unit] (path == "" ? "" : "/" path), unit)
+        claim_project(resolve(path, here), unit)
       }
     }
     if (verb ~ /^(run|start|up)$/) runs_containers[unit] = 1
@@ -92,6 +102,16 @@ function owner(name, image, project, path,  composer) {
   return name ~ /^[a-z]+_[a-z]+[0-9]?$/ && image in by_image ? "~" by_image[image] : "-"
 }
 
+function check_time(check, name) {
+  return match(check, "%22" name "%22%3A[0-9]+") ? substr(check, RSTART + length(name) + 9, RLENGTH - length(name) - 9) : 0
+}
+
+# Takes the times from a health check in URL-encoded JSON, whose command may hold secrets.
+function check_times(check,  comma) {
+  if (!(comma = index(check, ","))) return check
+  return substr(check, 1, comma) check_time(check, "StartPeriod") "," check_time(check, "StartInterval")
+}
+
 /^@ (units|commands|containers)$/ { end_unit(); section = $2; next }
 
 section == "units" {
@@ -109,7 +129,7 @@ section == "units" {
 
 section == "commands" && NF > 1 { read_command($1, $0) }
 
-# The line ends with `| IMAGE POLICY CHECK-INTERVAL SERVICE-LABELS "FOLDER"`.
+# The line ends with `| IMAGE POLICY INTERVAL[,HEALTH-CHECK] SERVICE-LABELS "FOLDER"`.
 section == "containers" && $2 != "/" router && (bar = index($0, " | ")) {
   state = substr($0, 1, bar - 1)
   # Stopped containers may be thousands. Docker lists the newest first.
@@ -120,5 +140,5 @@ section == "containers" && $2 != "/" router && (bar = index($0, " | ")) {
   compose_folder = substr($0, index($0, "\""))
   gsub(/"/, "", compose_folder)
   print "= container-state", owner(name, $1, substr($4, 1, index($4, "/") - 1), compose_folder), state
-  print "= container-traits", container, $1, $2, $3, $4
+  print "= container-traits", container, $1, $2, check_times($3), $4
 }
