@@ -50,7 +50,8 @@ export const APPLICATION_QUERIES = {
   NETWORK_FORMAT: '{{.Id}} {{.State.Pid}} {{.HostConfig.NetworkMode}}',
   STATE_FORMAT: [
     '{{printf "%.12s" .ID}} {{.Name}} {{.State.Status}} {{.State.ExitCode}}',
-    '{{.RestartCount}} {{.State.StartedAt}} {{.State.FinishedAt}}',
+    '{{.RestartCount}} {{.State.StartedAt}}',
+    '{{if eq .State.Status "created"}}{{.Created}}{{else}}{{.State.FinishedAt}}{{end}}',
     '{{with .State.Health}}{{.Status}}{{range .Log}} {{.ExitCode}},{{json .Start}}{{end}}{{else}}none{{end}}',
     `| {{.Config.Image}} ${POLICY}`,
     // An older client fails at a field that it doesn't know, such as StartInterval.

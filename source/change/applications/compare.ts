@@ -163,6 +163,8 @@ function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, 
   const owner = ownerOf(workload, before);
   if (owner && isAtWork(owner, workload.now))
     return { state: 'recovering', says: `is not running yet. It belongs to ${owner.name}` };
+  if (left?.createdAt && workload.now - left.createdAt < START_TIME)
+    return { state: 'recovering', says: 'has yet to start' };
   if (left?.isTask)
     return { state: 'recovering', says: 'is not running, and its scheduler has not replaced it' };
   return judgeAbandoned(before, left, host);

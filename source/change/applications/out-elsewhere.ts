@@ -112,7 +112,8 @@ function judgeContainers(workload: Workload, atStake: readonly AtStake[]): reado
     const role = listed.get(one.name)?.role;
     if (role === 'job' || (role === undefined && !isMissed(one, workload, atStake))) return [];
     const verdict = judgeNow(workload, one);
-    if (role === undefined) return { ...one, verdict, since: ownerOf(workload, one)?.changedAt ?? 0 };
+    if (role === undefined)
+      return { ...one, verdict, since: ownerOf(workload, one)?.changedAt ?? one.createdAt ?? 0 };
     // On a busy host, some job is always starting.
     const isReplica = role === 'service' && findTie(one, atStake) !== undefined;
     const since = one.health === 'starting' ? one.startedAt : workload.now;

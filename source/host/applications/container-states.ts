@@ -43,6 +43,8 @@ export type ContainerState = ContainerRef &
     readonly restartCount: number;
     readonly startedAt: number;
     readonly exit: ContainerExit;
+    /** Set while it has yet to start for the first time. */
+    readonly createdAt?: number;
     /** `healthy`, `unhealthy` or `starting`, and `none` without a health check. */
     readonly health: string;
     /** When its last health checks began, oldest first. Docker keeps five. */
@@ -90,7 +92,7 @@ function parseTraits(line = ''): ContainerTraits {
 export function readContainerStates(fields: ProbeFields): readonly ContainerState[] {
   const traits = new Map(fields.all('container-traits').map(splitFirstWord));
   return fields.all('container-state').flatMap((line) => {
-    const [unit, id, name, status = '', code, restarts, started, finished, health = '', ...checks] =
+    const [unit, id, name, status = '', code, restarts, started, since, health = '', ...checks] =
       line.split(' ');
     return parseContainerRef(id, name?.slice(1), unit).map((container) => ({
       ...container,
@@ -98,7 +100,8 @@ export function readContainerStates(fields: ProbeFields): readonly ContainerStat
       status: clean(status, 20),
       restartCount: parseInteger(restarts) ?? 0,
       startedAt: parseTime(started),
-      exit: { code: parseInteger(code), at: parseTime(finished) },
+      exit: { code: parseInteger(code), at: status === 'created' ? 0 : parseTime(since) },
+      ...(status === 'created' && { createdAt: parseTime(since) }),
       health: clean(health, 20),
       checks: checks.map((check) => ({
         at: parseTime(check.split(',')[1]),
