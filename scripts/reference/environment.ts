@@ -54,6 +54,11 @@ export const peerFiles: readonly Definition[] = [
     `${hostDefaults.stateDir}/job`,
     'The times, exit codes and last output of the last restart that the host ran by itself.',
   ],
+  [
+    `${hostDefaults.stateDir}/after-start-owed`,
+    'It is there while the host owes its hook `after-start`. Every user of the host can see that.',
+  ],
+  [`${hostDefaults.stateDir}/NAME.log`, 'The unfiltered output of the last run of the hook NAME.'],
   [`${hostDefaults.stateDir}/reclaimed`, 'The marks of peers that were removed as dead.'],
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
   [

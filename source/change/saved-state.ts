@@ -138,6 +138,7 @@ export const hostState = defineState({
   addressCount: numberField('share'),
   wasStopped: flagField('stopped'),
   bootId: textField('boot'),
+  userspace: textField('userspace'),
   /** Its connection targets that name the peer that is removed. */
   targetsToForget: listField('targets'),
 });

@@ -183,6 +183,8 @@ export type ClusterView = {
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
   readonly change?: RunningChange | null;
+  /** For a single reading: the change whose console holds the lock. It hides only what it will put right by itself. */
+  readonly lockedChange?: RunningChange | null;
   /** For a single reading during a change: the hosts that it is adding to the lists of peers, or removing from them. */
   readonly relistedHosts?: readonly HostAddress[];
   /** The last traffic test from this machine. Its failures are findings until the next test. */

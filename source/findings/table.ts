@@ -15,6 +15,7 @@ import { reportStartObstacles } from './config/start-failures.ts';
 import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
 import type { FindingContext, RawFinding } from './finding.ts';
 import { reportDisputedPeers, reportJoinsAtBoot } from './membership/both-ways.ts';
+import { reportDebts } from './membership/debts.ts';
 import { reportMovedPeers } from './membership/moved-peers.ts';
 import { reportDuplicateHosts, reportNameCollisions } from './membership/name-collisions.ts';
 import {
@@ -184,6 +185,9 @@ export const findingTable = {
   // A change was [given up or force-unlocked](changes/interruptions.md#give-a-change-up), or a peer is reset or marked as removed but
   // still in PEERS. Remedy: Run the change that the finding names, or choose one of the two.
   'unfinished-change': { isStop: true },
+  // A host [owes its hook `after-start`](changes/hooks.md#if-the-change-is-interrupted), and may be out of service. Remedy:
+  // Run the command in the finding.
+  'hook-owed': {},
   // A running peer is missing from your config or from PEERS, or is listed under its old address. Remedy: Stop it, add it,
   // or [record its new address](changes/move.md).
   'not-in-config': {},
@@ -340,7 +344,7 @@ export const finders: readonly Finder[] = [
   reportTimedOutReadings,
 ];
 
-/** The finders of what keeps containers from talking. Such a fault explains no missing link between routers. */
+/** The finders of what keeps containers from talking or serving. Such a fault explains no missing link between routers. */
 export const trafficFinders: readonly Finder[] = [
   reportPathFaults,
   reportTransports,
@@ -352,6 +356,7 @@ export const trafficFinders: readonly Finder[] = [
   reportNarrowExposures,
   reportLostExposures,
   reportDeadNames,
+  reportDebts,
 ];
 
 /** The finders of problems that would do harm at the next start of weave. */

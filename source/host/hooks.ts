@@ -12,9 +12,19 @@ export type HookName = (typeof HOOK_NAMES)[number];
 
 export const hookPath = (name: string): string => `${HOOKS_FOLDER}/${name}`;
 
-const FLAWS = ['unsafe', 'unsafe-link', 'no-file', 'not-executable', 'crlf'] as const;
+const FLAWS = [
+  'unsafe',
+  'unsafe-link',
+  'no-file',
+  'not-executable',
+  'noexec',
+  'crlf',
+  'bom',
+  'utf-16',
+  'late-shebang',
+] as const;
 
-/** Something that keeps a hook from running. `path` is the file, folder or link that is to blame. */
+/** Something that keeps a hook from running. `path` is the file, folder, link or mount that is to blame. */
 export type HookFlaw = { readonly kind: (typeof FLAWS)[number]; readonly path: string };
 
 export type Hook = { readonly name: HookName; readonly digest: string; readonly flaws: readonly HookFlaw[] };
@@ -26,6 +36,20 @@ export type HookRun = {
   /** A sentence about how it ended. */
   readonly ending: string;
   readonly lastLines: readonly string[];
+  /** The file on the host that has its unfiltered output. */
+  readonly outputFile?: string;
+};
+
+/** What a hook is told: the kind and the id of the change, and the hosts whose turn it is. */
+export type Occasion = { readonly kind: string; readonly id: string; readonly turn: readonly string[] };
+
+/** That a host owes after-start. An account without root learns no more than that. */
+export type Debt = {
+  readonly failure: HookRun | null;
+  /** What before-stop was told. Version 0.8.0 kept only the id. */
+  readonly occasion?: Partial<Occasion>;
+  /** What keeps after-start from running now. */
+  readonly flaws?: readonly HookFlaw[];
 };
 
 export type HookFacts = {
@@ -33,7 +57,7 @@ export type HookFacts = {
   /** The files that were probably meant to be a hook which the host lacks. */
   readonly nearMisses: readonly { readonly file: string; readonly name: HookName }[];
   /** Set while after-start is owed. */
-  readonly debt: { readonly failure: HookRun | null } | null;
+  readonly debt: Debt | null;
   /** The last drain. `stoppedAt` is when the stop followed, in seconds by the host's clock; null until then. */
   readonly drain: { readonly change: string; readonly stoppedAt: number | null } | null;
 };
@@ -41,17 +65,20 @@ export type HookFacts = {
 export const NO_HOOKS: HookFacts = { hooks: [], nearMisses: [], debt: null, drain: null };
 
 const MAX_LAST_LINES = 5;
+const OUTPUT_FILE = /^\/[\w./@+-]+\.log$/;
 
 /** Parses what `run_hook` of `lib/hook-run.sh` prints. A hook can't forge a result, since its own lines are marked. */
 export function parseHookRuns(lines: readonly string[]): readonly HookRun[] {
   const runs: HookRun[] = [];
   let name: HookName | undefined;
   let output: string[] = [];
+  let outputFile: string | undefined;
   for (const line of lines.slice(-200)) {
     const [mark, text] = splitFirstWord(clean(line, 400));
     const [word, data] = splitFirstWord(text);
     if (mark === '|') output.push(redactUnknownWords(text.trim()));
     else if (mark !== 'weave-console-reason') continue;
+    else if (word === 'hook-output') outputFile = OUTPUT_FILE.exec(data)?.[0];
     else if (word === 'hook-begins') [name, output] = [HOOK_NAMES.find((known) => known === data), []];
     else if (name !== undefined) {
       const ending = describeReason('command', text) ?? '';
@@ -60,8 +87,9 @@ export function parseHookRuns(lines: readonly string[]): readonly HookRun[] {
         hasPassed: word === 'hook-passed',
         ending,
         lastLines: output.slice(-MAX_LAST_LINES),
+        ...(outputFile && { outputFile }),
       });
-      name = undefined;
+      [name, outputFile] = [undefined, undefined];
     }
   }
   return runs;
@@ -79,6 +107,12 @@ const SPELLINGS: Readonly<Record<HookName, RegExp>> = {
 const resembles = (file: string, name: HookName): boolean =>
   !SET_ASIDE.test(file) && SPELLINGS[name].test(file.toLowerCase().replace(/\.\w{1,4}$|[^a-z]/g, ''));
 
+const parseFlaws = (lines: readonly string[], name: HookName): readonly HookFlaw[] =>
+  [...new Set(lines)].slice(0, 10).map((line) => {
+    const [word, path] = splitFirstWord(line);
+    return { kind: FLAWS.find((kind) => kind === word) ?? 'no-file', path: path || hookPath(name) };
+  });
+
 function readHook(fields: ProbeFields, name: HookName): Hook | readonly [] {
   const valuesOf = (field: string) =>
     fields
@@ -86,11 +120,27 @@ function readHook(fields: ProbeFields, name: HookName): Hook | readonly [] {
       .map((line) => splitFirstWord(clean(line, 400)))
       .flatMap(([owner, value]) => (owner === name ? value : []));
   const [digest] = valuesOf('hook');
-  const flaws = [...new Set(valuesOf('hook-flaw'))].slice(0, 10).map((line): HookFlaw => {
-    const [word, path] = splitFirstWord(line);
-    return { kind: FLAWS.find((kind) => kind === word) ?? 'no-file', path: path || hookPath(name) };
-  });
-  return digest === undefined ? [] : { name, digest, flaws };
+  return digest === undefined ? [] : { name, digest, flaws: parseFlaws(valuesOf('hook-flaw'), name) };
+}
+
+/** Parses the first line of a debt. Its words go into advice, so odd ones are dropped. */
+function parseOccasion(line: string): Partial<Occasion> {
+  const words = line.split(' ');
+  if (!words.every((word) => /^[\w.:[\]%@-]{1,255}$/.test(word))) return {};
+  const [kind, id, , ...turn] = words;
+  return turn.length > 0 ? { kind, id, turn } : { id: kind };
+}
+
+/** Parses what `emit_debt` of `probe/hooks.sh` prints. */
+export function readDebt(fields: ProbeFields): Debt | null {
+  const record = fields.all('hook-owed');
+  if (record.length === 0 && !fields.first('debt')) return null;
+  const flaws = fields.all('debt-flaw').map((line) => clean(line, 400));
+  return {
+    failure: parseHookRuns(record)[0] ?? null,
+    occasion: parseOccasion(record[0] ?? ''),
+    flaws: parseFlaws(flaws, 'after-start'),
+  };
 }
 
 /** Parses what `probe/hooks.sh` prints. */
@@ -98,7 +148,6 @@ export function readHookFacts(fields: ProbeFields): HookFacts {
   const hooks = HOOK_NAMES.flatMap((name) => readHook(fields, name));
   const lacking = HOOK_NAMES.filter((name) => !hooks.some((hook) => hook.name === name));
   const files = fields.all('hook-folder-entry').map((file) => clean(file, 255));
-  const owed = fields.all('hook-owed');
   const [change, state, time] = clean(fields.first('hook-drained') ?? '', 200).split(' ');
   return {
     hooks,
@@ -106,10 +155,7 @@ export function readHookFacts(fields: ProbeFields): HookFacts {
       const file = files.find((candidate) => resembles(candidate, name));
       return file === undefined ? [] : { file, name };
     }),
-    debt:
-      owed.length > 0 && !lacking.includes('after-start')
-        ? { failure: parseHookRuns(owed)[0] ?? null }
-        : null,
+    debt: readDebt(fields),
     drain: change ? { change, stoppedAt: state === 'stopped' ? (parseInteger(time) ?? 0) : null } : null,
   };
 }

@@ -20,6 +20,8 @@ export const handover = z
     skipped: texts,
     mayHaveRun: texts,
     notDone: texts,
+    /** The hosts that owe their hook after-start. Missing up to 0.8.0. */
+    owing: texts.optional(),
     /** Accepted warnings and overridden checks. */
     accepted: texts,
   })

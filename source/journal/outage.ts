@@ -16,6 +16,8 @@ export const loggedOutage = z
     startCommand: z.string().optional(),
     /** Set until weave is seen back: the command that starts the units that have stopped with it. */
     unitsCommand: z.string().optional(),
+    /** Set until weave is seen back, if the host owes after-start: the command that pays that debt. */
+    hookCommand: z.string().optional(),
     /** Set until weave is seen back, if the host was told to start it by itself. */
     isJob: z.boolean().optional(),
     /** Set until weave is seen back, if all peers were to restart at the same time. */

@@ -4,6 +4,7 @@ import { tryParseJson } from '../base/text/json.ts';
 import { sightingSchema, usableRows } from '../host/identity-record.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { handover } from '../journal/handover.ts';
+import { PLAIN_HOOK_LISTS, packHookLists, splitHookLists, unpackHookLists } from './hook-lists.ts';
 
 // The lock record is a JSON file on each peer. It says who holds the cluster's lock, for which change, and how far that
 // change has come, so that another console can resume it. This file has its schema, its parser and its serialiser.
@@ -18,6 +19,8 @@ const RECORD_SCHEMA = 2;
 const NEWER_READER_SUFFIX = '.2';
 /** The same for a record that `runsHooks`. Releases up to 0.7.0 know only the first suffix. */
 const HOOKS_SUFFIX = '.3';
+/** The same for a record with `packedHooks`, which 0.8.0 would take for one without hooks. */
+const PACKED_SUFFIX = '.4';
 
 /** The schema of lock ids and session names. */
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{5,63}$/);
@@ -67,7 +70,12 @@ const record = z
     /** SSH user on the peers. */
     user: text(100),
     version: text(60),
-    procedure: text(100).transform((kind) => kind.replace(NEWER_READER_SUFFIX, '').replace(HOOKS_SUFFIX, '')),
+    procedure: text(100).transform((kind) =>
+      [NEWER_READER_SUFFIX, HOOKS_SUFFIX, PACKED_SUFFIX].reduce(
+        (bare, suffix) => bare.replace(suffix, ''),
+        kind,
+      ),
+    ),
     /** Null for a change of the whole cluster. */
     target: text(255).nullable(),
     /** The hosts that the change adds, if its command names any after the target. */
@@ -139,6 +147,20 @@ const broken = (why: string): ParsedRecord => ({ kind: 'broken', why });
 
 const withFormatNumber = z.object({ schema: z.number() });
 
+const withPackedHooks = z.object({
+  packedHooks: z.record(text(100), z.array(text(1000)).max(1000)).optional(),
+});
+
+/** Returns a record with the lists of hooks that were stored beside it. */
+function unpacked(lock: LockRecord, stored: unknown): ParsedRecord {
+  const read = withPackedHooks.safeParse(stored);
+  if (!read.success) return broken('its field packedHooks does not fit');
+  const { packedHooks } = read.data;
+  if (!packedHooks || !lock.step) return { kind: 'record', record: lock };
+  const all = { ...lock.step.notes, ...unpackHookLists(packedHooks, lock.peers) };
+  return { kind: 'record', record: { ...lock, step: { ...lock.step, notes: all } } };
+}
+
 /** The schema of a record of format 1, which converts it to the current format. */
 const format1Schema = z.lazy(() =>
   record
@@ -179,7 +201,7 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
     };
   if (schema !== 1 && schema !== RECORD_SCHEMA) return broken('it is not a record of weave-console');
   const read = (schema === 1 ? format1Schema : record).safeParse(value);
-  if (read.success) return { kind: 'record', record: read.data };
+  if (read.success) return unpacked(read.data, value);
   const where = clean(read.error.issues[0]?.path.join('.') ?? '', 60);
   return broken(where === '' ? 'it does not fit its format' : `its field ${where} does not fit`);
 };
@@ -192,23 +214,25 @@ export const NOTES_LIMIT = 16_384;
 
 /**
  * Returns a change's saved state (`notes`) as a lock record can store it: cleaned, with at most 1000 values of 255
- * characters per key, and without the longest entries if the total exceeds `NOTES_LIMIT`.
+ * characters per key, and without the longest entries if the total exceeds `NOTES_LIMIT`. The lists of hooks
+ * always stay.
  */
 export const boundedNotes = (given: NonNullable<LockStep['notes']>): NonNullable<LockStep['notes']> => {
-  const cleaned = Object.entries(given)
+  const [hookLists, others] = splitHookLists(given);
+  const cleaned = Object.entries(others)
     .map(
       ([key, values]) => [clean(key, 100), values.slice(0, 1000).map((value) => clean(value, 255))] as const,
     )
     .map((entry) => ({ entry, length: JSON.stringify(entry).length }))
     .sort((a, b) => a.length - b.length);
-  let room = NOTES_LIMIT - '{}'.length;
+  let room = NOTES_LIMIT - Math.min(JSON.stringify(hookLists).length, PLAIN_HOOK_LISTS);
   const kept = [];
   for (const { entry, length } of cleaned) {
     if (length > room) break;
     room -= length;
     kept.push(entry);
   }
-  return Object.fromEntries(kept);
+  return { ...Object.fromEntries(kept), ...hookLists };
 };
 
 /** The maximum JSON length of the `identities` in a lock record, which is written again at every step. */
@@ -233,7 +257,15 @@ export const serializeRecord = (lock: LockRecord): string => {
     lock.procedure +
     (lock.step?.needsNewerReader ? NEWER_READER_SUFFIX : '') +
     (lock.step?.runsHooks ? HOOKS_SUFFIX : '');
-  return JSON.stringify({ ...identityFields(lock), ...lock, procedure });
+  const plain = { ...identityFields(lock), ...lock, procedure };
+  const [hookLists, others] = splitHookLists(lock.step?.notes ?? {});
+  if (JSON.stringify(hookLists).length <= PLAIN_HOOK_LISTS) return JSON.stringify(plain);
+  return JSON.stringify({
+    ...plain,
+    procedure: procedure + PACKED_SUFFIX,
+    step: { ...lock.step, notes: others },
+    packedHooks: packHookLists(hookLists, lock.peers),
+  });
 };
 
 /**

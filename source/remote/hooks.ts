@@ -1,10 +1,11 @@
 import type { Millis } from '../base/time.ts';
-import { type HookName, hookPath } from '../host/hooks.ts';
-import type { HostAddress, HostConfig } from '../host/inventory.ts';
+import { type HookName, hookPath, type Occasion } from '../host/hooks.ts';
+import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { leasePaths } from './lock/files.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
+import { typedPath } from './typed-line.ts';
 import { weaveSetupArguments } from './weave.ts';
 
 /** The time limit of before-stop and of after-start. Load balancers commonly take 5 minutes for a drain. */
@@ -19,8 +20,7 @@ const RUN_TIME = HOOK_TIME + 30_000;
 /** The exit code if before-stop has not passed, and weave was left alone. */
 export const EXIT_NOT_DRAINED = 78;
 
-/** What a hook is told: the kind and the id of the change, and the hosts whose turn it is. */
-export type Occasion = { readonly kind: string; readonly id: string; readonly turn: readonly HostAddress[] };
+export type { Occasion };
 
 /** The checksums of the hooks that a person has confirmed. A hook without one doesn't run. */
 export type ConfirmedHooks = { readonly beforeStop?: string; readonly afterStart?: string };
@@ -41,6 +41,12 @@ export function hookLine(
 
 /** Returns the file that a host has while it owes after-start. */
 export const debtFile = ({ stateDir }: HostConfig): string => `${stateDir}/after-start-owed`;
+
+export const clearDebtLine = (host: HostConfig): string => `rm -f ${typedPath(host, debtFile(host))}`;
+
+/** Returns the line that runs after-start, and ends the debt if it passes. */
+export const payDebtLine = (host: HostConfig, occasion: Occasion): string =>
+  `${hookLine(host, 'after-start', occasion)} && ${clearDebtLine(host)}`;
 
 const setupArguments = (host: HostConfig, occasion: Occasion): readonly string[] => [
   host.stateDir,

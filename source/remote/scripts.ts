@@ -44,6 +44,7 @@ import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text'
 import libUpgrade from './scripts/lib/upgrade.sh' with { type: 'text' };
 import libWeaveSettings from './scripts/lib/weave-settings.sh' with { type: 'text' };
 import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
+import libWithin from './scripts/lib/within.sh' with { type: 'text' };
 import libWrite from './scripts/lib/write.sh' with { type: 'text' };
 import linkLog from './scripts/link-log.sh' with { type: 'text' };
 import lockFence from './scripts/lock/fence.sh' with { type: 'text' };
@@ -146,6 +147,7 @@ const includes = {
   'lib/reset.sh': libReset,
   'lib/rules.awk': libRules,
   'lib/time-limit.sh': libTimeLimit,
+  'lib/within.sh': libWithin,
   'lib/tombstones.sh': libTombstones,
   'lib/unit-override.sh': libUnitOverride,
   'lib/upgrade.sh': libUpgrade,

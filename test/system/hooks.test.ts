@@ -10,10 +10,11 @@ import { planDifferences } from '../../source/change/review/plan-differences.ts'
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
 import { rebootContainers } from '../../source/demo/world/containers.ts';
+import { collectFindings } from '../../source/findings/index.ts';
 import { HOOK_NAMES, hookPath } from '../../source/host/hooks.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
-import { hookState, installHook } from '../simulation/world/hook-scripts.ts';
-import { addresses, begin, changeTest } from '../support/change/change-test.ts';
+import { hookState, installHook, OWED } from '../simulation/world/hook-scripts.ts';
+import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
 import { memoryTest } from '../support/change/memory-test.ts';
 
@@ -170,6 +171,60 @@ describe('in simulated time', () => {
     install('h1', 'ready', 'exit 1');
     await confirm(await start('restart-peer', h2, {}, 'ben'), 'start');
     await eventually(() => expect(calls('h2')).toBe(TURN));
+  });
+
+  const findingsOf =
+    (console = openConsole('carl')) =>
+    () =>
+      collectFindings(console.session.snapshot().view).filter(({ id }) => id === 'hook-owed');
+
+  it('a deleted after-start cancels no debt, and the finding says how to end it', async () => {
+    const { machine } = await open();
+    const change = await start('restart-peer', h2, { maintenance: true });
+    await confirm(change, 'stop');
+    await asked(change, 'work');
+    machine('h2').files.remove(hookPath('after-start'));
+    change.send({ kind: 'work-done' });
+    await confirm(change, 'start');
+    await untilShown(change, /after-start.*missing/s);
+    change.send({ kind: 'give-up' });
+    await change.ended;
+    expect(screenOf(change)).toMatch(
+      /h2 still owes.*Undo by hand.*rm -f .*after-start-owed.*restart h2 --maintenance/s,
+    );
+    const findings = findingsOf();
+    await eventually(() => expect(findings()[0]?.repair?.[0]?.command).toMatch(/^rm -f \S+owed$/));
+    machine('h2').files.remove(OWED);
+    await eventually(() => expect(findings()).toEqual([]));
+  });
+
+  it('a pause names the hook, in its advice and in the hand-over', async () => {
+    const { site } = await open();
+    const change = await start('restart-peer', h2, { maintenance: true });
+    await confirm(change, 'stop');
+    await asked(change, 'work');
+    change.send({ kind: 'pause' });
+    await change.ended;
+    const { stillStopped } = buildChangeRecord(change.snapshot().log) as ChangeRecord;
+    expect(JSON.stringify(stillStopped)).toMatch(
+      /systemctl start weave.*WEAVE_CONSOLE_HOOK=after-start.*&& rm -f/s,
+    );
+    expect(site.hosts[0]?.lock.record).toMatch(/"owing":\["h2/);
+  });
+
+  it('a resume names a host that owes, even if the lock record has lost the lists of hooks', async () => {
+    const { site } = await open();
+    const first = await start('restart-peer', h2, { maintenance: true });
+    await confirm(first, 'stop');
+    await asked(first, 'work');
+    first.send({ kind: 'work-done' });
+    await asked(first, 'start');
+    first.send({ kind: 'pause' });
+    await first.ended;
+    for (const { lock } of site.hosts) lock.record = lock.record?.replace(/"hook-/g, '"lost-') ?? null;
+    const change = await resume(openConsole('ben'));
+    await drive(change, careless);
+    expect(screenOf(change)).toMatch(/^finished with problems.*h2 still owes/s);
   });
 
   it('runs after-start when a reboot for maintenance has started weave', async () => {

@@ -30,12 +30,19 @@ function formatRecordTime({ opened }: ChangeRecord, iso: string): string {
 export const formatLabeledValue = ([name, value]: LabeledValue): string => `${name.padEnd(14)}${value}`;
 
 /** Returns the summary rows of a handover, which tells whoever resumes a change how far it has come. */
-export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly LabeledValue[] =>
+export const progressFacts = ({
+  done,
+  skipped,
+  mayHaveRun,
+  notDone,
+  owing,
+}: Handover): readonly LabeledValue[] =>
   withoutEmptyValues([
     ['Done', done.join(', ') || 'nothing'],
     ['Skipped', skipped.join(', ')],
     ['May have run', mayHaveRun.join(', ') || 'nothing'],
     ['Not done', notDone.join(', ')],
+    ['Drained', owing ? `${owing.join(', ')}, until the hook after-start has passed` : ''],
   ]);
 
 /** Returns a summary row for each accepted warning. */

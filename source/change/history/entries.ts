@@ -35,7 +35,7 @@ import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
 import { changedNotes, downtimeFields } from './deltas.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames, loggedOutages } from './log-reader.ts';
-import { describeNextSteps, leftOutSubjects } from './next-steps.ts';
+import { describeNextSteps, describePausedDebts, leftOutSubjects } from './next-steps.ts';
 import { wholeUndo } from './outcome.ts';
 
 // Builds the entries of a change's log. An entry has each message twice: as text, and as structured data in `parts`.
@@ -223,7 +223,8 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
     }
     case 'close': {
       const details = closingDetails(run, entryContext);
-      const next = effect.how === 'finished' || run.isGivenUp ? describeNextSteps(run) : [];
+      const next =
+        effect.how === 'finished' || run.isGivenUp ? describeNextSteps(run) : describePausedDebts(run);
       const leadsOn = next.length > 0 && {
         next: next.map((text) => loggedText(run, text)).join('\n'),
         parts: { ...('parts' in details && details.parts), ...entryParts({ next }) },

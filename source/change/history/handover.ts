@@ -1,4 +1,4 @@
-import { msg } from '../../base/text/message.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { type Handover, shortenForHandover } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
@@ -8,6 +8,7 @@ import { mayHaveRunInJob } from '../engine/job.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks, hostCount, stepsTitle } from '../engine/tasks.ts';
+import { debtorsOf } from '../hooks/debt.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
 import { loggedAcceptances } from './acceptances.ts';
 import { loggedOperators } from './sessions.ts';
@@ -61,9 +62,11 @@ export const summarizeProgress = (run: Run): Progress => {
 export const buildHandover = (run: Run, log: readonly JournalEntry[]): Handover => {
   const inherited = log.findLast((entry) => entry.kind === 'opened')?.handover;
   const areHostsUnread = run.context === null;
+  const owing = debtorsOf(run).map(({ address }) => renderForRun(withFullNames(run), hostRef(address)));
   return {
     // Until the hosts are read, the progress that the previous operator handed over is more accurate.
     ...(areHostsUnread && inherited !== undefined ? inherited : summarizeProgress(run)),
+    ...(owing.length > 0 && { owing: shortenForHandover(owing) }),
     people: shortenForHandover(loggedOperators(log)),
     accepted: shortenForHandover(loggedAcceptances(log)),
   };

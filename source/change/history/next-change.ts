@@ -3,6 +3,8 @@ import { allHosts, type ClusterView, changedHosts } from '../../cluster/cluster-
 import { listingPeers } from '../../cluster/members/signs.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
+import { quote } from '../../remote/quote.ts';
+import { positionalSpecs } from '../params.ts';
 import type { NamedHosts } from '../procedure.ts';
 import { type ChangeKind, procedures } from '../procedures/index.ts';
 import { removePeer } from '../procedures/remove.ts';
@@ -12,7 +14,11 @@ import { removeDeadPeer } from '../procedures/remove-dead.ts';
 // host that has died needs another change.
 
 /** A change that a person can start. */
-export type NextChange = NamedHosts & { readonly kind: ChangeKind };
+export type NextChange = NamedHosts & {
+  readonly kind: ChangeKind;
+  /** Its other arguments, if they are known. */
+  readonly words?: readonly string[];
+};
 
 /** Whether neither SSH nor any peer reaches a host. */
 export function seemsDead(view: ClusterView, id: HostAddress): boolean {
@@ -46,14 +52,17 @@ export function finishingChange(view: ClusterView, change: NextChange, isLost: I
   const isPeer = view.peers.some(({ id, state }) => id === replacement && state === 'ready');
   if (replacement && isPeer && listingPeers(view, replacement).lacking.length === 0)
     return { kind: expectsDeadTarget(kind) ? removeDeadPeer.kind : removePeer.kind, target };
-  return { kind, target, newHosts };
+  return { kind, target, newHosts, ...(change.words && { words: change.words }) };
 }
 
-/** Returns the command of a change, without its options. */
+/** Returns the command of a change. */
 export function commandOfChange(change: NextChange): Message {
-  const { command, variant } = procedures[change.kind];
-  const hosts = [change.target ?? [], change.newHosts ?? []].flat();
-  return consoleCommand(command, ...(variant ? [`--${variant.flag}`] : []), ...hosts.map(hostRef));
+  const { command, variant, scope, params } = procedures[change.kind];
+  // The words of a change of the whole cluster may name its target already.
+  const isNamed = change.words && scope === 'cluster' && positionalSpecs(params?.args).length > 0;
+  const hosts = isNamed ? [] : [change.target ?? [], change.newHosts ?? []].flat();
+  const words = (change.words ?? []).map((word) => (/^[\w=@%+:,./-]+$/.test(word) ? word : quote(word)));
+  return consoleCommand(command, ...(variant ? [`--${variant.flag}`] : []), ...hosts.map(hostRef), ...words);
 }
 
 /** Says how to finish a change that was given up. */
@@ -68,6 +77,6 @@ export function describeFinishing(view: ClusterView, change: NextChange, isLost:
     return msg`If ${hostRef(next.target)} is dead for good: ${commandOfChange(next)}. If it comes back${ifBack}.`;
   }
   const { scope, params } = procedures[next.kind];
-  const sameArguments = scope === 'cluster' && params ? ', with the same arguments' : '';
+  const sameArguments = scope === 'cluster' && params && !next.words ? ', add the arguments that it had' : '';
   return msg`To do what is left${sameArguments}: ${commandOfChange(next)}.`;
 }

@@ -3,8 +3,11 @@ import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
-import { describeDebts } from '../hooks/debt.ts';
-import { isChangeKind } from '../procedures/index.ts';
+import { needsNoResume } from '../engine/stop-rules.ts';
+import { debtorsOf, describeDebts } from '../hooks/debt.ts';
+import { currentOutages } from '../outages/run-outages.ts';
+import { formatArguments } from '../params.ts';
+import { isChangeKind, procedures } from '../procedures/index.ts';
 import { changeState } from '../saved-state.ts';
 import {
   commandOfChange,
@@ -16,8 +19,21 @@ import {
 
 // Where a change leads on to if it has ended without some host, or was given up.
 
-const changeOf = ({ procedure: { kind, target, newHosts } }: Run): NextChange | null =>
-  isChangeKind(kind) ? { kind, target, newHosts } : null;
+function changeOf({ procedure: { kind, target, newHosts }, saved }: Run): NextChange | null {
+  if (!isChangeKind(kind)) return null;
+  const { params } = procedures[kind];
+  return { kind, target, newHosts, words: formatArguments(params?.args, params?.toArguments(saved) ?? {}) };
+}
+
+/** Says which hosts owe after-start while a change waits for its resume. An open outage says that itself. */
+export function describePausedDebts(run: Run): readonly Message[] {
+  if (needsNoResume(run)) return [];
+  const stopped = currentOutages(run).flatMap(({ host, hookCommand }) => (hookCommand ? host : []));
+  return describeDebts(
+    run,
+    debtorsOf(run).filter(({ address }) => !stopped.includes(address)),
+  );
+}
 
 /** Returns the hosts that a change is about, and has gone on without. */
 export function leftOutSubjects({ procedure, saved }: Run): readonly HostAddress[] {

@@ -4,8 +4,9 @@ import type { HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hookLine, type Occasion } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
-import { checkFactsOfEach } from '../checks/host-lookup.ts';
+import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { block, inconclusive, pass, withCommands } from '../checks/result.ts';
+import { debtAdvice } from './debt-advice.ts';
 import { describeFlaws } from './describe.ts';
 import { describeFailure } from './failure.ts';
 import { awaitedHook, findHook, hooksOn, mayRunWeave } from './state.ts';
@@ -15,6 +16,12 @@ export function whyUnfit(context: CheckContext, id: HostAddress, name: HookName)
   if (hooksOn(context, id) === undefined)
     return inconclusive(msg`The hooks of ${hostRef(id)} can't be read now.`);
   const hook = findHook(context, id, name);
+  const debt = hooksOn(context, id)?.debt;
+  const host = lookUpHost(context, id).state?.peer;
+  if (hook === undefined && name === 'after-start' && debt && host) {
+    const advice = debtAdvice(host, { flaws: [{ kind: 'no-file', path: '' }] });
+    return withCommands(block(advice.text), id, advice.commands);
+  }
   if (hook === undefined)
     return block(msg`The hook ${name} on ${hostRef(id)} was deleted during this change.`);
   const { text, commands } = describeFlaws(id, hook);

@@ -1,7 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { formatDuration, listHosts } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
-import { HOOK_NAMES, type Hook, type HookFlaw, type HookName } from '../../host/hooks.ts';
+import { HOOK_NAMES, type Hook, type HookFlaw, type HookName, hookPath } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { HOOK_TIME } from '../../remote/hooks.ts';
 import { quote } from '../../remote/quote.ts';
@@ -11,7 +11,10 @@ import { canRun, mayRunWeave, plannedHosts } from './state.ts';
 
 export const TIME_LIMIT = formatDuration(HOOK_TIME);
 
-function explainFlaw({ kind, path }: HookFlaw): { readonly cause: string; readonly command: string } {
+function explainFlaw(
+  { kind, path }: HookFlaw,
+  name: HookName,
+): { readonly cause: string; readonly command: string } {
   const [file, copy] = [quote(path), quote(`${path}.new`)];
   switch (kind) {
     case 'unsafe':
@@ -28,14 +31,33 @@ function explainFlaw({ kind, path }: HookFlaw): { readonly cause: string; readon
       return { cause: 'it is neither a file nor a link to one', command: `ls -ld ${file}` };
     case 'not-executable':
       return { cause: 'it is not executable', command: `chmod +x ${file}` };
+    case 'noexec': {
+      const elsewhere = `${path.startsWith('/usr') ? '/opt' : '/usr/local/lib'}/weave-console/${name}`;
+      return {
+        cause: `${path} is mounted with noexec`,
+        command: `install -D -m 755 ${hookPath(name)} ${elsewhere} && ln -sf ${elsewhere} ${hookPath(name)}`,
+      };
+    }
+    case 'bom':
+      return { cause: 'it begins with a byte order mark', command: `LC_ALL=C sed -i '1s/^...//' ${file}` };
+    case 'utf-16':
+      return {
+        cause: 'it is saved as UTF-16',
+        command: `iconv -f UTF-16 -t UTF-8 ${file} > ${copy} && tr -d '\\r' < ${copy} > ${file} && rm ${copy}`,
+      };
+    case 'late-shebang':
+      return {
+        cause: 'it has blanks before its #! line',
+        command: `sed -i -n '/#!/,$p' ${file} && sed -i '1s/^[[:space:]]*//' ${file}`,
+      };
     case 'crlf':
       return { cause: 'it has Windows line ends', command: `sed -i 's/\\r$//' ${file}` };
   }
 }
 
 /** Says why a hook can't run, and returns the commands that mend it. */
-export function describeFlaws(id: HostAddress, { name, flaws }: Hook) {
-  const explained = flaws.map(explainFlaw);
+export function describeFlaws(id: HostAddress, { name, flaws }: Pick<Hook, 'name' | 'flaws'>) {
+  const explained = flaws.map((flaw) => explainFlaw(flaw, name));
   const causes = explained.map(({ cause }) => cause).join(', and ');
   const isUnsafe = flaws.some(({ kind }) => kind === 'unsafe' || kind === 'unsafe-link');
   const caution = isUnsafe ? ' Read it before you let root run it.' : '';

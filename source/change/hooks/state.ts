@@ -43,11 +43,14 @@ export const mayRunWeave = (context: CheckContext, id: HostAddress): boolean =>
 
 /** Returns, as saved state, which of the hosts on which a hook is `due` have one. It is empty on a site without hooks. */
 export function captureHooks(context: CheckContext, due: HookHosts): SavedState {
-  // A drained host is owed its after-start even if that must be mended first.
-  const isDrained = (id: HostAddress) =>
-    hooksOn(context, id)?.debt || (due['before-stop'].includes(id) && canRun(context, id, 'before-stop'));
+  // A drained host is owed its after-start even if that must be mended, or installed again, first.
+  const willOwe = (id: HostAddress) =>
+    hooksOn(context, id)?.debt ||
+    (findHook(context, id, 'after-start') &&
+      due['before-stop'].includes(id) &&
+      canRun(context, id, 'before-stop'));
   const runs = (id: HostAddress, name: HookName) =>
-    canRun(context, id, name) || (name === 'after-start' && findHook(context, id, name) && isDrained(id));
+    canRun(context, id, name) || (name === 'after-start' && willOwe(id));
   const lists = HOOK_NAMES.map((name) => [name, due[name].filter((id) => runs(id, name))] as const);
   return planned.write(Object.fromEntries(lists.filter(([, ids]) => ids.length > 0)));
 }

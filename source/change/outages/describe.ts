@@ -64,9 +64,12 @@ export function describeOpenState(same: readonly [LoggedOutage, ...LoggedOutage[
 export const describeOpenOutages = (outages: readonly LoggedOutage[]): readonly Message[] =>
   groupsBy(
     outages.filter(({ startCommand }) => startCommand !== undefined),
-    (outage) => `${startAdvice(outage)} ${outage.startCommand} ${outage.unitsCommand}`,
+    (outage) => `${startAdvice(outage)} ${outage.startCommand} ${outage.unitsCommand} ${outage.hookCommand}`,
   ).map((same) => {
     const [first] = same;
     const commands = [first.startCommand, first.unitsCommand].flatMap((command) => command ?? []);
-    return msg`${describeOpenState(same)} ${startAdvice(first)}${commandLines(commands)}`;
+    const hook = first.hookCommand
+      ? msg`It stays out of service until its hook after-start has passed. Once its units are back:${commandLines([first.hookCommand])}`
+      : '';
+    return msg`${describeOpenState(same)} ${startAdvice(first)}${commandLines(commands)}${hook}`;
   });

@@ -1,6 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
+import { payDebtLine } from '../../remote/hooks.ts';
 import { unitStart } from '../../remote/unit.ts';
 import { expectedUnits } from '../applications/baseline.ts';
 import { typedSystemctl } from '../applications/stopped-units.ts';
@@ -9,6 +10,7 @@ import { outagesOf } from '../describe/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { endOfDrain } from '../hooks/outage.ts';
+import { plannedHosts } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';
 import { restOfJob } from '../steps/job.ts';
 import { restartCommand } from '../steps/restart-together.ts';
@@ -94,9 +96,13 @@ function openOutageFields(
   // The old weave may still run there, and `systemctl start` would then do nothing.
   const isTogether = open.isMissed || (step !== undefined && restartsTogether(step));
   const isCutOff = open.isMissed && (!context || restartedPeersSeeing(context, host.address).length === 0);
+  // A change that is given up names its debts among its next steps.
+  const owes = !run.isGivenUp && plannedHosts(run.saved, 'after-start').includes(host.address);
+  const occasion = { kind: run.procedure.kind, id: run.id, turn: step ? stepHosts(step) : [host.address] };
   return {
     startCommand: (isTogether ? restartCommand(host, context) : unitStart(host)).says,
     ...(units.length > 0 && { unitsCommand: typedSystemctl('start', ...units) }),
+    ...(owes && { hookCommand: payDebtLine(host, occasion) }),
     isJob: step?.job !== undefined,
     ...(isTogether && { isTogether }),
     ...(isCutOff && { isCutOff }),

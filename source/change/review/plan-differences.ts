@@ -193,10 +193,15 @@ function effectOf({ commands, diff, file, instruction, hosts }: Step, detail: De
 const RESTATED_SCRIPTS =
   /^(?:script-(?:place|swap)|images-load|retire-environment|unit-take-over|bridge-mtu|(?:un)?mark-reclaimed)$/;
 
+/** What plans of 0.8.0 left out before a hook. */
+const HOOK_VARIABLES = /env (?:WEAVE_CONSOLE_\w+=(?:'[^']*'|\S+) )+/g;
+
 /** Whether a step differs from that of an earlier release only in how its commands are written for people. */
 const isRestated = (before: Step, now: Step): boolean =>
   now.commands.every(({ script, says }, at) => {
-    const withoutPlace = says?.replaceAll(/(?:[A-Z_]+=\S+ )*(?:\/\S+\/)?weave /g, 'weave ');
+    const withoutPlace = says
+      ?.replaceAll(HOOK_VARIABLES, '')
+      .replaceAll(/(?:[A-Z_]+=\S+ )*(?:\/\S+\/)?weave /g, 'weave ');
     return RESTATED_SCRIPTS.test(script) || withoutPlace === before.commands[at]?.says;
   });
 

@@ -49,7 +49,7 @@ function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedSta
       when: 'the reboot has begun: wait for it',
       maintenance: { mustReboot, caution },
     },
-    postconditions: [hasRebooted(id)],
+    postconditions: [hasRebooted(id, { needsNewKernel: mustReboot })],
     wait: waitUpTo(Number.POSITIVE_INFINITY, {
       stableFor: BOOT_TIME,
       whenFinal: { isFinal: (context) => hasFinishedBooting(context, id, start), stableFor: 0 },

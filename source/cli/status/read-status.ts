@@ -49,7 +49,7 @@ export const withRunningChange = (view: ClusterView, lock: LockView): ClusterVie
   const running = changeUnderLock(lock);
   const rewritesPeerLists = running?.effect === 'adds' || running?.effect === 'removes';
   const addedOrRemovedHosts = rewritesPeerLists ? changedHosts(running) : [];
-  return { ...view, change: runningAdd(lock), relistedHosts: addedOrRemovedHosts };
+  return { ...view, change: runningAdd(lock), lockedChange: running, relistedHosts: addedOrRemovedHosts };
 };
 
 /** Throws UsageProblem if this cluster may not be tested. */

@@ -88,3 +88,21 @@ export const failureLog = defineFact<true>({
   read: () => knownFact(true),
   ifSilent: () => knownFact(true),
 });
+
+/** A word that changes at a soft reboot, which keeps the boot id. Null if systemd doesn't tell. */
+export const userspace = defineFact<string | null>({
+  subject: 'host',
+  readWhen: 'change',
+  fields: { userspace: drop },
+  example: [],
+  read: (fields) =>
+    knownFact(
+      fields
+        .all('userspace')
+        .toSorted()
+        .map((line) => line.replace(/\D/g, '').slice(0, 20))
+        .slice(0, 2)
+        .join('-'),
+    ),
+  ifSilent: () => knownFact(null),
+});

@@ -5,13 +5,13 @@ import { containerDetails, containerNames, containers } from './containers.ts';
 import { disk, protectedFiles, shortages } from './disk.ts';
 import { container, docker, images, leftovers } from './docker.ts';
 import { type Fact, readFact } from './fact.ts';
-import { hooks, ready } from './hooks.ts';
+import { debt, hooks, ready } from './hooks.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge } from './path.ts';
 import { placements } from './placement.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
-import { failureLog, scriptVersion, systemd, trial, upgrade } from './script.ts';
+import { failureLog, scriptVersion, systemd, trial, upgrade, userspace } from './script.ts';
 import { sockets } from './sockets.ts';
 
 /** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
@@ -50,6 +50,8 @@ export const factTable = {
   placements,
   protectedFiles,
   sockets,
+  userspace,
+  debt,
   hooks,
   ready,
 };

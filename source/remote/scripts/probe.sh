@@ -230,6 +230,7 @@ main() {
   fi
   emit_tombstones
   emit_changes
+  emit_debt
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do
     if has $tool; then emit tool $tool; fi
   done

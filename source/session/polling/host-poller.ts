@@ -10,6 +10,7 @@ import { USUAL_TIMEOUT } from '../../host/slowness.ts';
 import { launchVariable } from '../../host/startup/startup.ts';
 import type { PeerLink } from '../../ports.ts';
 import { readLinkLogCommand } from '../../remote/history.ts';
+import { debtFile } from '../../remote/hooks.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { summaryPath } from '../../remote/report.ts';
 import { readReport, sortReportRows } from '../../weave/read-report.ts';
@@ -221,7 +222,7 @@ export const createHostPoller = (
       return withSlowness(reading);
     },
     areFilesUnchanged: ({ facts, skew }) =>
-      areUnchanged(link.shell, peer, startupPaths(facts), ({ bootId, changedAt }) => {
+      areUnchanged(link.shell, peer, [...startupPaths(facts), debtFile(peer)], ({ bootId, changedAt }) => {
         const isSameBoot = facts.bootId.known && facts.bootId.value === bootId;
         return isSameBoot && skew !== null && changedAt < readingBeganAt + skew - clockMargin;
       }),

@@ -124,3 +124,22 @@ describe('the lock record', () => {
     );
   });
 });
+
+it('keeps the hooks of 250 peers in a full record, in little room, and from 0.8.0', () => {
+  const peers = Array.from({ length: 250 }, (_, at) => `host-${at}.dc1.example.org`);
+  const hooks = {
+    'hook-ready': peers,
+    'hook-before-stop': peers.slice(1),
+    'hook-after-start': [...peers, 'new-host'],
+    'hook-owed': peers.filter((_, at) => at % 2 === 0),
+  };
+  const filler = Object.fromEntries(peers.map((peer) => [`name:${peer}`, ['x'.repeat(100)]]));
+  const notes = boundedNotes({ ...filler, ...hooks });
+  const step = { index: 1, of: 2, id: 'stop', sent: 'this', notes, runsHooks: true } as const;
+  const record = { ...aRecord(), procedure: 'restart-all', peers, step };
+  const text = serializeRecord(record);
+  expect(notes).toMatchObject(hooks);
+  expect(parseLockRecord(text)).toEqual({ kind: 'record', record });
+  expect(text.length - serializeRecord({ ...record, step: null }).length).toBeLessThan(NOTES_LIMIT);
+  expect(text).toContain('"procedure":"restart-all.3.4"');
+});

@@ -5,7 +5,7 @@ import { exampleLines } from '../../support/cluster/example-facts.ts';
 const modelled =
   `container docker leftovers containers routes addresses disk shortages clock reclaimed changes firewall
   bridge conntrack leftBridge containerNames scriptVersion running images inUse iptables systemd trial upgrade sshPath
-  keptAdditions job applications hooks ready`.split(/\s+/);
+  keptAdditions job applications debt hooks ready`.split(/\s+/);
 
 export const isModelled = (name: FactName): boolean => modelled.includes(name);
 

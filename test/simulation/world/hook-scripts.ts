@@ -32,7 +32,8 @@ const digestOf = ({ files }: Machine, name: HookName): string =>
 async function runHook(machine: Machine, name: HookName): Promise<Result> {
   const { files, host } = machine;
   const begins = reason(`hook-begins ${name}`);
-  if (modeOf(files, hookPath(name)) !== '755') return result(1, begins + reason('hook-unfit'));
+  if (!files.has(hookPath(name)) || modeOf(files, hookPath(name)) !== '755')
+    return result(1, begins + reason('hook-unfit'));
   const argumentOf = (word: string) =>
     new RegExp(`^${word} (.*)`, 'm').exec(files.read(hookPath(name)) ?? '')?.[1];
   const [seconds, text, code = '0'] = ['sleep', 'echo', 'exit'].map(argumentOf);
@@ -43,12 +44,15 @@ async function runHook(machine: Machine, name: HookName): Promise<Result> {
   if (!host.up || host.bootId !== bootId) return result(137);
   call.code = Number(code);
   const ending = reason(code === '0' ? 'hook-passed' : `hook-failed ${code}`);
-  return result(Math.sign(call.code), `${begins}${text ? `| ${text}\n` : ''}${ending}`);
+  return result(
+    Math.sign(call.code),
+    `${reason(`hook-output /${hostPaths.stateDir}/${name}.log`)}${begins}${text ? `| ${text}\n` : ''}${ending}`,
+  );
 }
 
 function settle({ files }: Machine, args: readonly string[], ended: Result): Result {
   if (ended.code === 0) files.remove(OWED);
-  else files.write(OWED, `${changeIn(args)}\n${ended.stdout}`, 0o600);
+  else files.write(OWED, `${args[2]}\n${ended.stdout}`, 0o600);
   return ended;
 }
 
@@ -58,7 +62,7 @@ async function putBack(machine: Machine, args: readonly string[]): Promise<Resul
 }
 
 function owe({ files }: Machine, args: readonly string[]): void {
-  if (args[5] !== '-') files.write(OWED, `${changeIn(args)}\n`, 0o600);
+  if (args[5] !== '-') files.write(OWED, `${args[2]}\n`, 0o600);
 }
 
 async function drain(machine: Machine, args: readonly string[]): Promise<Result> {
@@ -124,8 +128,19 @@ export function hookFields(machine: Machine): readonly string[] {
     ...names
       .filter((name) => modeOf(files, hookPath(name)) !== '755')
       .map((name) => `hook-flaw ${name} not-executable`),
-    ...linesOf(files.read(OWED)).map((line) => `hook-owed ${line}`),
     ...linesOf(files.read(DRAINED)).map((line) => `hook-drained ${line}`),
+  ];
+}
+
+/** The same for its `emit_debt`. */
+export function debtFields({ files }: Machine): readonly string[] {
+  if (!files.has(OWED)) return [];
+  const file = hookPath('after-start');
+  const flaw = files.has(file) ? modeOf(files, file) !== '755' && 'not-executable' : 'no-file';
+  return [
+    'debt yes',
+    ...linesOf(files.read(OWED)).map((line) => `hook-owed ${line}`),
+    ...(flaw ? [`debt-flaw ${flaw}`] : []),
   ];
 }
 

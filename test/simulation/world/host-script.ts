@@ -11,7 +11,7 @@ import { applicationFields } from './application-scripts.ts';
 import { bridgeFields } from './bridge-script.ts';
 import { exampleAnswers } from './example-answers.ts';
 import { modeOf } from './files.ts';
-import { hookFields, readyFields } from './hook-scripts.ts';
+import { debtFields, hookFields, readyFields } from './hook-scripts.ts';
 import { call, passwordIn, sha256 } from './programs.ts';
 import { upgradeFields } from './upgrade-scripts.ts';
 
@@ -173,6 +173,7 @@ export const hostScript = async (
   const wantsApplications = questions[0]?.includes('applications');
   const lines = [
     ...(isWhole ? bridgeFields(machine, questions[0]?.includes('attached') ?? false) : []),
+    ...debtFields(machine),
     ...(isDeep ? hookFields(machine) : []),
     ...(questions.includes('--ready') ? await readyFields(machine) : []),
     ...(wantsApplications ? await applicationFields(machine, stateDir) : []),

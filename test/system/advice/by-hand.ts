@@ -89,6 +89,7 @@ export const byHand: readonly Work[] = [
   mending('start the container', /docker start api$/, 'failed start'),
   mending('create the network', /docker network create --driver weavemesh/, 'pruned network'),
   mending('create weavedb', /docker create --name weavedb/, 'pruned weavedb'),
+  mending('run after-start', /hooks\/after-start && rm -f \S+after-start-owed/, 'owed hook'),
   mending('expose the host', /weave expose 10\.2\.1\.1\/24\b/, 'lost exposure'),
   mending('hide the host', /weave hide net:10\.32\.0\.248\/29\b/, 'narrow exposure'),
   mending(

@@ -39,6 +39,7 @@ const defects = {
   'deleted weave script': {
     probe: replacing(/^= script-version .*/m, '! script-version missing /usr/local/bin/weave'),
   },
+  'owed hook': { probe: withField('debt yes') },
   'closed port': { probe: withField('firewall-drops-link tcp policy') },
   'full /run': { probe: withField('short-of space /run') },
   'port of weave taken': { probe: replacing(/^= ports-known yes$/m, '$&\n= port-in-use tcp 1A7F 00000000') },

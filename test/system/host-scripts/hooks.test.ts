@@ -19,7 +19,8 @@ function openHost(beforeStop = '', afterStart = '') {
   const { folder, remove, write } = stubHost({
     'systemd-run': 'exit 1',
     curl: 'exit 0',
-    systemctl: 'case $* in *shop*) echo ActiveState=failed ;; *) echo ActiveState=active ;; esac',
+    systemctl:
+      'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *) echo ActiveState=active ;; esac',
   });
   onTestFinished(remove);
   const root = realpathSync(folder);
@@ -38,7 +39,7 @@ function openHost(beforeStop = '', afterStart = '') {
   const facts = () => {
     const { stdout } =
       shell(`cd '${process.cwd()}/source/remote/scripts'; . ./probe/common.sh; . ./probe/hooks.sh
-      root='${root}' state_dir='${root}'; emit_hooks`);
+      root='${root}' state_dir='${root}'; emit_debt; emit_hooks`);
     return readHookFacts(new ProbeFields(stdout.split('\n')));
   };
   const [before, after] = facts().hooks;
@@ -121,6 +122,7 @@ describe('a hook', () => {
       hasPassed: false,
       ending: 'It ended with exit code 3.',
       lastLines,
+      outputFile: '/before-stop.log',
     });
   });
 
@@ -131,6 +133,29 @@ describe('a hook', () => {
       'It was killed at its time limit of 2 seconds.',
       'drain back',
     ]);
+  });
+
+  it('is killed with its children, even by a timeout that signals only its own child', async () => {
+    const { run, stop, read, shell, write } = openHost('sleep 600 & echo $! >child; wait');
+    const real = spawnSync('sh', ['-c', 'command -v timeout'], { encoding: 'utf8' }).stdout.trim();
+    shell('rm -f bin/timeout');
+    write('bin/timeout', `#!/bin/sh\nexec ${real} --foreground "$@"\n`, 0o755);
+    run({ ...stop(), args: stop().args.with(3, '1') });
+    await expect.poll(() => shell(`ps -o stat= -p ${read('child')}`).stdout).toMatch(/^(?:Z.*\n)?$/);
+  });
+
+  it('leaves its unfiltered output in a file of its owner alone, up to 1 MiB', () => {
+    const { run, stop, read, shell } = openHost('seq 300000; echo xK9fq2Lm; exit 3');
+    run(stop());
+    expect(read('before-stop.log')).toMatch(/\n200000\n.*\n300000\nxK9fq2Lm$/s);
+    expect(shell('find before-stop.log -perm 600 -size -1025k').stdout).toBe('before-stop.log\n');
+  });
+
+  it('passes even if its output cannot be kept', () => {
+    const { run, stop, shell } = openHost('echo drained');
+    shell('mkdir before-stop.log');
+    const { status, runs } = run(stop());
+    expect([status, runs[0]?.hasPassed, runs[0]?.outputFile]).toEqual([0, true, undefined]);
   });
 
   it('may leave a child, which holds neither the output nor the flock', () => {
@@ -159,6 +184,10 @@ describe('a flawed hook', () => {
     ],
     ['without the execute bit', `chmod -x .${file}`, 'not-executable', file],
     ['with Windows line ends', `printf '#!/bin/sh\\r\\ntrue\\r\\n' >.${file}`, 'crlf', file],
+    ['with such line ends further down', `printf '#!/bin/sh\\ntrue\\r\\n' >.${file}`, 'crlf', file],
+    ['with a byte order mark', `printf '\\357\\273\\277#!/bin/sh -e\\n' >.${file}`, 'bom', file],
+    ['in UTF-16', `printf '#!/bin/sh\\r\\n' | iconv -t UTF-16 >.${file}`, 'utf-16', file],
+    ['with a blank line before #!', `printf '\\n #!/bin/sh -e\\n' >.${file}`, 'late-shebang', file],
   ])('%s never runs, and the advice mends it', (_, damage, kind, path) => {
     const { shell, facts, run, stop, read } = openHost();
     shell(damage);
@@ -202,6 +231,27 @@ it('runs after-start beside a failed unit only when told to', () => {
   expect(facts().debt?.failure?.ending).toContain('shop.service is not back');
   run(afterStartCommand(peer, occasion, { awaitsUnits: false }));
   expect([read('calls'), facts().debt]).toEqual(['drain stop back', null]);
+});
+
+it('runs after-start without a console once a unit is back that was slower than the wait', async () => {
+  const { run, stop, write, peer, facts, read } = openHost();
+  run(stop());
+  write('units', 'change r1\nstarted slow.service\n');
+  write('slow', 'ActiveState=activating\n');
+  const command = afterStartCommand(peer, occasion, { awaitsUnits: true });
+  expect(run({ ...command, args: command.args.with(4, '0') }).status).toBe(1);
+  expect(facts().debt?.failure?.ending).toContain('slow.service is still starting');
+  write('slow', 'ActiveState=active\n');
+  await expect
+    .poll(() => [read('calls'), facts().debt], { timeout: 15_000 })
+    .toEqual(['drain stop back', null]);
+});
+
+it('keeps the debt when the folder of the hooks is deleted', () => {
+  const { run, stop, shell, facts } = openHost();
+  run(stop());
+  shell('rm -r etc/weave-console');
+  expect(facts().debt).toMatchObject({ occasion, flaws: [{ kind: 'no-file' }] });
 });
 
 describe('a drain ahead of the stop', () => {

@@ -1,5 +1,6 @@
 import { endSentence } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { isHalfStarted } from '../../../host/peer-state.ts';
@@ -227,9 +228,20 @@ export const lockHeldOnAll = (ids: readonly HostAddress[]): Check =>
 
 /** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
 export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {
-  const boot = lookUpHost(context, id).facts?.bootId;
-  return boot?.known ? hostState.write({ bootId: boot.value }, id) : {};
+  const { facts } = lookUpHost(context, id);
+  if (!facts?.bootId.known) return {};
+  return hostState.write(
+    { bootId: facts.bootId.value, userspace: knownValue(facts.userspace) ?? undefined },
+    id,
+  );
 };
+
+/** Whether systemd has started all services again on the same kernel. Only the readings of a change tell. */
+function hasSoftRebooted(context: CheckContext, id: HostAddress): boolean {
+  const before = hostState.read(context.saved, id).userspace;
+  const now = knownValue(lookUpHost(context, id).facts?.userspace);
+  return Boolean(before && now && before !== now);
+}
 
 /** Returns the newer of a host's two readings: the one for this change, and the one from polling. */
 function newestReading(context: CheckContext, id: HostAddress) {
@@ -241,9 +253,9 @@ function newestReading(context: CheckContext, id: HostAddress) {
 
 /**
  * Checks that the host's boot id differs from the saved one. It uses the newest reading, because polling may see the
- * reboot before the change reads the host again.
+ * reboot before the change reads the host again. A soft reboot counts, unless the reboot is to delete weave's bridge.
  */
-export const hasRebooted = (id: HostAddress): Check =>
+export const hasRebooted = (id: HostAddress, { needsNewKernel = false } = {}): Check =>
   checkOn([id], 'rebooted', msg`${hostRef(id)} has rebooted`, (context) => {
     const newest = newestReading(context, id);
     const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
@@ -251,7 +263,11 @@ export const hasRebooted = (id: HostAddress): Check =>
     if (boot === undefined) return msg`${hostRef(id)} doesn't answer yet.`;
     if (!boot.known || before === undefined)
       return inconclusive(msg`${hostRef(id)} answers. Whether it has rebooted is not known.`);
-    return boot.value === before ? msg`${hostRef(id)} answers, and has not rebooted yet.` : null;
+    if (boot.value !== before) return null;
+    if (!hasSoftRebooted(context, id)) return msg`${hostRef(id)} answers, and has not rebooted yet.`;
+    return needsNewKernel
+      ? msg`${hostRef(id)} has had only a soft reboot, which keeps weave's bridge. Reboot it fully, without /run/nextroot.`
+      : null;
   });
 
 export const isRebooted = (context: CheckContext, id: HostAddress): boolean =>

@@ -10,19 +10,19 @@
 #             0   otherwise; the output has the code of each command
 
 . ./lib/reason.sh
+. ./lib/within.sh
 
 state=$1 change=$2
 shift 2
 record=$state/job output=$state/job.output
 
 # within SECONDS COMMAND...: runs it without the fence's flock. SIGTERM would not do, since the launcher ignores it.
-within() {
+within() (
   limit=$1
   shift
-  command -v timeout >/dev/null || { "$@" 8>&-; return; }
   # The timeout of coreutils before 9.10 lets its command have the signals of a logout again.
-  timeout -s KILL "$limit" sh -c 'trap "" HUP INT TERM PIPE; exec "$@"' within "$@" 8>&-
-}
+  exec_within "$limit" sh -c 'trap "" HUP INT TERM PIPE; exec "$@"' within "$@" 8>&-
+)
 
 # A console that vanishes while it sends must not cost the names that were still to come.
 input=$(within 60 cat)

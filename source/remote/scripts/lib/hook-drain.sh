@@ -7,9 +7,11 @@
 
 before_stop=$1 after_start=$2
 shift 2
-waiting="$change waiting $(cat -- "$root/proc/sys/kernel/random/boot_id" 2>/dev/null)"
+# A soft reboot keeps the boot id, but ends a drain and its watchdog as any other does.
+userspace=$(systemctl show -p SoftRebootsCount,UserspaceTimestampMonotonic 2>/dev/null </dev/null | tr -dc 0-9)
+waiting="$change waiting $(cat -- "$root/proc/sys/kernel/random/boot_id" 2>/dev/null)$userspace"
 
-owe() { [ "$after_start" = - ] || keep after-start-owed "$change"; }
+owe() { [ "$after_start" = - ] || keep after-start-owed "$occasion"; }
 
 # Runs before-stop, with the debt on disk first. Unless the hook passes, it puts the host back and exits with 78.
 drain() {

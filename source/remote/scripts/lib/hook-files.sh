@@ -11,6 +11,24 @@ is_roots() {
   [ "$4" = 0 ] || { [ -n "$root" ] && [ -O "$1" ]; }
 }
 
+# text_flaws FILE: prints what an editor has done to a script. Unless `#!` comes first, sh runs it without its options.
+text_flaws() (
+  export LC_ALL=C
+  # shellcheck disable=SC2046 # The bytes are split on purpose.
+  set -- "$1" $(od -An -tx1 -N4 <"$1")
+  case $2$3$4$5 in
+  7f454c46) exit ;;
+  fffe* | feff* | 23002100) echo utf-16; exit ;;
+  efbbbf*) echo bom ;;
+  esac
+  # Other interpreters than shells only mind the end of the first line.
+  head -c 65536 -- "$1" | tr '\0' '\001' | awk '
+    index($0, "\001") { exit }
+    !seen && /[^ \t\r]/ { seen = 1; if (/^[ \t]*#!/ && (NR > 1 || !/^#/)) print "late-shebang" }
+    /\r$/ { print "crlf"; exit }
+    NR == 1 && /^#!/ && !/sh([ \t]|$)/ { exit }'
+)
+
 # hook_flaws NAME: prints what keeps a hook from running, as lines of `WORD [PATH]`. It follows the path name by name,
 # since a link may lead through a folder that is neither above the link nor above its final target.
 hook_flaws() (
@@ -38,8 +56,13 @@ hook_flaws() (
     printf 'unsafe %s\n' "${at#"$root"}"
   done
   [ -f "$at" ] || { echo no-file; exit; }
-  [ -x "$at" ] || echo not-executable
-  case $(head -c 256 -- "$at" | tr '\0' '\n' | head -n 1) in *"$(printf '\r')") echo crlf ;; esac
+  if [ ! -x "$at" ]; then
+    case $(ls -ld -- "$at") in
+    ???[xs]*) printf 'noexec %s\n' "$(df -P -- "$at" | sed -n '2s/.*% *//p')" ;;
+    *) echo not-executable ;;
+    esac
+  fi
+  text_flaws "$at"
 )
 
 # hook_digest NAME: prints a checksum of a hook. Plans are passed on, and without the machine id, which they lack, it

@@ -1,11 +1,12 @@
 # The start of each script in hooks/. Takes the first four arguments, and leaves the others.
 #
 # Arguments: state folder, $root of lib/hook-files.sh, $occasion of lib/hook-run.sh, a hook's time limit in seconds.
-# Files:     `after-start-owed` has the id of a change, and then the output of a failed attempt. It is there until
-#            after-start has passed.
+# Files:     `after-start-owed` has $occasion, and then the output of a failed attempt. It is there until after-start
+#            has passed. Version 0.8.0 wrote only the id of the change into its first line.
+#            `NAME.log` has the last MiB of the output of a hook's last run.
 #            `drained` has `CHANGE waiting BOOT PID` after drain.sh, and `CHANGE stopped TIME` once the stop follows.
 
-state=$1 root=$2 occasion=$3 seconds=$4
+state=$1 root=$2 occasion=$3 seconds=$4 outputs=$1
 shift 4
 change=${occasion#* }
 change=${change%% *}
@@ -16,11 +17,16 @@ trap '' HUP PIPE
 . ./lib/hook-files.sh
 . ./lib/hook-run.sh
 
+# Lets every account see whether a debt is there. None can list the folder, or open a file in it.
+case $(ls -ld -- "$state") in
+d???------*) find "$state" -maxdepth 1 -type f -exec chmod go= {} + && chmod go+x "$state" ;;
+esac 2>/dev/null
+
 # settle COMMAND...: runs what stands for after-start. Its success ends the debt, and its failure is kept with it.
 settle() {
   output=$("$@" 2>&1)
   result=$?
-  if [ $result = 0 ]; then keep after-start-owed ''; else keep after-start-owed "$change
+  if [ $result = 0 ]; then keep after-start-owed ''; else keep after-start-owed "$occasion
 $output"; fi
   printf '%s\n' "$output"
   return $result

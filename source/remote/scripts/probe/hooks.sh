@@ -2,12 +2,31 @@
 
 . ./lib/hook-files.sh
 
+# Prints whether after-start is owed. Any account can tell, once lib/hook-setup.sh has opened the state folder.
+emit_debt() {
+  file=$state_dir/after-start-owed
+  if [ ! -e "$file" ]; then
+    # This is polled, so sudo is spent only on a closed folder of a site with hooks.
+    [ -e "$state_dir" ] && [ ! -x "$state_dir" ] && [ -e "$root/etc/weave-console" ] || return 0
+    path_exists "$file"
+    case $? in 1) return ;; 2) emit_unknown debt unreadable "$state_dir"; return ;; esac
+  fi
+  emit debt yes
+  if text=$($sudo head -c 16384 -- "$file") && [ -n "$text" ]; then emit hook-owed "$text"; fi
+  [ "$uid" = 0 ] || [ -n "$root" ] || return 0
+  hook_flaws after-start | while IFS= read -r flaw; do emit debt-flaw "$flaw"; done
+}
+
 emit_hooks() {
   folder=$root/etc/weave-console/hooks
-  [ -e "${folder%/*}" ] || return 0
-  path_exists "$folder"
-  [ $? != 1 ] || return 0
-  [ "$uid" = 0 ] || [ -n "$root" ] || { emit_unknown hook needs-root; return; }
+  if [ "$uid" != 0 ] && [ -z "$root" ]; then
+    [ -e "${folder%/*}" ] || return 0
+    path_exists "$folder"
+    [ $? = 1 ] || emit_unknown hook needs-root
+    return
+  fi
+  if read_first_line "$state_dir/drained"; then emit hook-drained "$line"; fi
+  [ -e "$folder" ] || return 0
   names=$(ls -A -- "$folder/") || { emit_unknown hook unreadable "$folder"; return; }
   [ -z "$names" ] || emit hook-folder-entry "$(printf '%s\n' "$names" | head -n 100)"
   for name in ready before-stop after-start; do
@@ -15,6 +34,4 @@ emit_hooks() {
     emit hook "$name $(hook_digest $name)"
     hook_flaws $name | while IFS= read -r flaw; do emit hook-flaw "$name $flaw"; done
   done
-  if [ -e "$state_dir/after-start-owed" ]; then emit hook-owed "$(head -c 4096 -- "$state_dir/after-start-owed")"; fi
-  if read_first_line "$state_dir/drained"; then emit hook-drained "$line"; fi
 }

@@ -103,11 +103,18 @@ emit_added() {
   esac
 }
 
+# Prints what a soft reboot changes. It keeps the boot id.
+emit_userspace() {
+  text=$($timeout systemctl show -p SoftRebootsCount,UserspaceTimestampMonotonic) || return 0
+  if [ -n "$text" ]; then emit userspace "$text"; fi
+}
+
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that
 # optional group of facts. The emit_ functions for images and iptables are in start.sh.
 inspect() {
   emit_fence_state
   if wants job; then emit_job; fi
+  emit_userspace
   emit_hooks
   if wants ready; then emit_ready; fi
   emit_unit_files

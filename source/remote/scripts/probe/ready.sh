@@ -6,5 +6,6 @@
 emit_ready() {
   [ -n "$occasion" ] && is_running || return 0
   [ "$uid" = 0 ] || [ -n "$root" ] || { emit_unknown ready needs-root; return; }
+  outputs=$state_dir
   emit ready "$(run_hook ready "$READY_SECONDS")"
 }
