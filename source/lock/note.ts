@@ -38,6 +38,8 @@ const noteSchema = z.lazy(() =>
     outcome: text(40).optional().catch(undefined),
     /** The steps that a change has not finished, if it was given up. */
     left: text(MAX_NOTE_LEFT).optional().catch(undefined),
+    /** The arguments of such a change, after its hosts. Missing up to 0.8.0, and if they are too long. */
+    words: z.array(text(255)).max(100).readonly().optional().catch(undefined),
     /** The lines that say how to undo a finished change, if its first steps are in the log of another machine. */
     undo: z.array(text(MAX_NOTE_UNDO)).readonly().optional().catch(undefined),
   }),
@@ -50,7 +52,7 @@ const noteSchema = z.lazy(() =>
 export type LockNote = z.infer<typeof noteSchema>;
 
 /** How a change ended, for the note of its release. */
-export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo' | 'left'>;
+export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo' | 'left' | 'words'>;
 
 /** Lists the steps that are not known to be done, for the note of a change that ends early. */
 export const leftToDo = (progress: Handover | undefined): string | undefined =>

@@ -179,7 +179,7 @@ describe('in simulated time', () => {
       collectFindings(console.session.snapshot().view).filter(({ id }) => id === 'hook-owed');
 
   it('a deleted after-start cancels no debt, and the finding says how to end it', async () => {
-    const { machine } = await open();
+    const { machine, site } = await open();
     const change = await start('restart-peer', h2, { maintenance: true });
     await confirm(change, 'stop');
     await asked(change, 'work');
@@ -192,6 +192,7 @@ describe('in simulated time', () => {
     expect(screenOf(change)).toMatch(
       /h2 still owes.*Undo by hand.*rm -f .*after-start-owed.*restart h2 --maintenance/s,
     );
+    expect(site.hosts[0]?.lock.log.join()).toContain('"words":["--maintenance"]');
     const findings = findingsOf();
     await eventually(() => expect(findings()[0]?.repair?.[0]?.command).toMatch(/^rm -f \S+owed$/));
     machine('h2').files.remove(OWED);

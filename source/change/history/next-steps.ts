@@ -19,7 +19,8 @@ import {
 
 // Where a change leads on to if it has ended without some host, or was given up.
 
-function changeOf({ procedure: { kind, target, newHosts }, saved }: Run): NextChange | null {
+/** Returns the change that would start this run again. */
+export function changeOf({ procedure: { kind, target, newHosts }, saved }: Run): NextChange | null {
   if (!isChangeKind(kind)) return null;
   const { params } = procedures[kind];
   return { kind, target, newHosts, words: formatArguments(params?.args, params?.toArguments(saved) ?? {}) };

@@ -11,7 +11,7 @@ import { type Step, stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
 import { createLogReader } from './log-reader.ts';
 import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
-import { leftOutSubjects } from './next-steps.ts';
+import { changeOf, leftOutSubjects } from './next-steps.ts';
 import { buildChangeRecord, type ChangeRecord } from './record.ts';
 import { foreignHandovers } from './sessions.ts';
 
@@ -75,7 +75,11 @@ export const changeEnding = (run: Run, log: readonly JournalEntry[]): ChangeEndi
   const record = buildChangeRecord(log);
   if (record === null) return {};
   const { title, end } = record;
-  if (end === 'given-up') return { title, outcome: end, left: leftToDo(record.handover) };
+  if (end === 'given-up') {
+    const words = changeOf(run)?.words ?? [];
+    const fits = JSON.stringify(words).length <= MAX_NOTE_UNDO;
+    return { title, outcome: end, left: leftToDo(record.handover), ...(fits && { words }) };
+  }
   if (end === 'finished' && isRollingBack(run)) return { outcome: 'rolled-back' };
   return {
     title,

@@ -79,7 +79,13 @@ function findAbandonedChanges({ peers, roster }: FindingContext): readonly Aband
     );
     const { at } = end ?? {};
     if (!begin || !end || !at || !isChangeKind(begin.procedure) || wall - Date.parse(at) > MAX_AGE) return [];
-    const change = { kind: begin.procedure, target: begin.target, newHosts: begin.newHosts, end };
+    const change = {
+      kind: begin.procedure,
+      target: begin.target,
+      newHosts: begin.newHosts,
+      words: end.words,
+      end,
+    };
     const successors = lastNotes.filter((note) => note.id !== end.id && supersedes(note, change));
     return isFollowed(order, end, successors) || isOverruled(roster.decisions, end.id) ? [] : change;
   });
