@@ -4,15 +4,10 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { withRevival } from './applications/left-behind.ts';
-import { withRestoreSteps } from './applications/steps.ts';
-import { withApplicationChecks } from './applications/watch.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { savingAbsentPeers } from './engine/absence.ts';
 import { isRollingBack } from './engine/rollback.ts';
-import { withReadyChecks } from './hooks/ready.ts';
-import { withHookSteps } from './hooks/steps.ts';
 import type { StoredParams } from './params.ts';
 import {
   type Checklist,
@@ -23,33 +18,24 @@ import {
   takesNewHosts,
 } from './procedure.ts';
 import type { SavedState } from './saved-state.ts';
-import { withJobs } from './steps/job.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { warningOfObservers } from './steps/observers.ts';
-import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
-import {
-  commandOf,
-  hostAddresses,
-  relyingOn,
-  requireHost,
-  type Step,
-  stepHosts,
-  stopsWeave,
-} from './steps/step.ts';
-import { withWayInChecks } from './steps/way-in.ts';
+import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
+import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
+import { stepsOfChecklist } from './turn/checklist.ts';
+import type { TrafficScope } from './turn/scope.ts';
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
-// its own steps (`Checklist`). This file adds what changes share: traffic tests, the care of the
-// applications, the site's hooks, jobs, the check of SSH's way in, and more work for the first step, the "pre-check".
+// its own steps and turns (`Checklist`). `turn/` gives these their safeguards, and this file lets the pre-check look ahead.
 
 /**
  * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
  * files that a configuration tool manages.
  */
-const withLookAhead = (first: Step, rest: readonly Step[], stepsOf: Checklist['steps']): Step => {
+const withLookAhead = (first: Step, rest: readonly Step[], stepsOf: Procedure['steps']): Step => {
   const planned = createStepPlanner(first, stepsOf);
   return {
     ...first,
@@ -66,16 +52,15 @@ const withLookAhead = (first: Step, rest: readonly Step[], stepsOf: Checklist['s
 
 /** Returns the steps with a pre-check that reads every host, and that looks ahead if a later step writes a file. */
 const withExtendedPreCheck = (
-  stepsOf: Checklist['steps'],
+  stepsOf: Procedure['steps'],
   saved: SavedState,
   hosts: readonly HostConfig[],
+  turns: readonly Turn[],
 ): readonly Step[] => {
   const [given, ...rest] = stepsOf(saved);
   if (!given) return [];
   const first = savingAbsentPeers(given);
-  const cutOff = rest
-    .filter((step) => stopsWeave(step) || commandOf(step)?.weave === 'resets')
-    .flatMap(stepHosts);
+  const cutOff = hostsOfTurns(turns, ({ stop }) => stop);
   // The saved state and the later steps rely on a reading of every host.
   const preCheck = {
     ...first,
@@ -149,42 +134,36 @@ function buildChecklist(
   return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
 }
 
-/** Returns a function that lists all steps for a run's saved state: the checklist's own, and the shared ones. */
-function withSharedSteps(
+/** Returns the functions that list the turns and all steps for a run's saved state. */
+function completeChecklist(
   spec: ProcedureSpec,
   checklist: Checklist,
   hosts: readonly HostConfig[],
   testedHosts: TrafficScope,
   subjects: readonly HostAddress[],
   runId: string,
-): Checklist['steps'] {
+): Pick<Procedure, 'turns' | 'steps'> {
   // A change can't do without a host that it is about, as long as a required step there is still to come.
-  const withReliance = (step: Step): readonly Step[] =>
+  const withReliance = (step: Step): Step =>
     step.on !== null && subjects.includes(step.on) && step.optional === undefined
-      ? relyingOn([step.on], [step])
-      : [step];
-  const stepsWithTests: Checklist['steps'] = (saved) => {
-    const { rollback } = checklist;
-    const ownSteps = (rollback && isRollingBack({ saved }) ? rollback : checklist)
-      .steps(saved)
-      .flatMap(withReliance);
-    if (spec.testsNoTraffic) return ownSteps;
-    const change = { id: runId, isWayBack: spec.isWayBack === true };
-    const hooked = { kind: spec.kind, id: runId, hosts };
-    const restored = withRestoreSteps(ownSteps, saved, hosts, change);
-    // A new cluster gives out no address until it is primed, so no host can go into service at its start.
-    const withHooks =
-      spec.members === 'new' ? restored : withHookSteps(restored, saved, hooked, testedHosts.joining);
-    const inJobs = withJobs(withHooks, runId);
-    const tested = withTrafficTests(withWayInChecks(inJobs, hosts), testedHosts);
-    return withReadyChecks(
-      withApplicationChecks(withRevival(tested, saved, hosts), saved, hosts, change),
-      saved,
-      hooked,
-    );
-  };
+      ? relyingOn([step.on], step)
+      : step;
   // There may be hundreds of steps, and every update of the run asks for them.
-  return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));
+  const itemsOf = memoize((saved: SavedState) => {
+    const { rollback } = checklist;
+    const items = (rollback && isRollingBack({ saved }) ? rollback : checklist).steps(saved);
+    return items.map((item) => mapSteps(item, withReliance));
+  });
+  const turns = (saved: SavedState) => itemsOf(saved).flatMap(turnsOf);
+  const stepsOf = (saved: SavedState) => {
+    if (spec.testsNoTraffic) return itemsOf(saved).flatMap(ownSteps);
+    const change = { id: runId, kind: spec.kind, isWayBack: spec.isWayBack === true, hosts, saved };
+    return stepsOfChecklist(itemsOf(saved), { ...change, turns: turns(saved) }, testedHosts);
+  };
+  return {
+    turns,
+    steps: memoize((saved: SavedState) => withExtendedPreCheck(stepsOf, saved, hosts, turns(saved))),
+  };
 }
 
 /**
@@ -217,10 +196,8 @@ export const buildProcedure = (
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
   const leftOutObservers = spec.effect === 'restarts-all' ? observers : [];
-  const steps = warningOfObservers(
-    withSharedSteps(spec, checklist, hosts, testedHosts, subjects, runId),
-    leftOutObservers,
-  );
+  const completed = completeChecklist(spec, checklist, hosts, testedHosts, subjects, runId);
+  const steps = warningOfObservers(completed.steps, leftOutObservers);
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {
@@ -242,6 +219,7 @@ export const buildProcedure = (
     ...(newIds.length > 0 && { newHosts: newIds }),
     hosts,
     initialState,
+    turns: completed.turns,
     steps,
     readHost,
   };

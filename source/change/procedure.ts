@@ -8,10 +8,10 @@ import type { CheckContext } from './checks/check.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec, Prompt } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
+import type { ChecklistItem, Turn } from './steps/turn.ts';
 
-// A `ProcedureSpec` declares a kind of change. Its `build` turns hosts and parameters into a `Checklist` of steps,
-// which
-// `buildProcedure` completes to a `Procedure`.
+// A `ProcedureSpec` declares a kind of change. Its `build` turns hosts and parameters into a `Checklist` of steps
+// and turns, which `buildProcedure` completes to a `Procedure`.
 
 /** The hosts, parameters and run id from which a procedure builds its steps. */
 export type ProcedureInput<Params = unknown> = {
@@ -46,8 +46,8 @@ export type Checklist = {
   readonly title: Message;
   /** Another title, used if `step` has nothing to do: `Start h2` for a restart of a stopped peer. */
   readonly titleWithout?: { readonly step: string; readonly title: Message };
-  /** Returns the steps, of which the first is a `preCheck`. What a step saves may add steps, but only after it. */
-  readonly steps: (saved: SavedState) => readonly Step[];
+  /** Returns the steps and turns, of which the first is a `preCheck`. What a step saves may add steps, but only after it. */
+  readonly steps: (saved: SavedState) => readonly ChecklistItem[];
   /** Set if a person works on each host in turn. The screens then list the hosts instead of the steps. */
   readonly isPatchDay?: boolean;
   /** Lines that the plan shows below the title. */
@@ -93,9 +93,12 @@ export type Checklist = {
 };
 
 /** A procedure that is built for certain hosts and parameters, and so is ready to be planned or run. */
-export type Procedure = Checklist &
+export type Procedure = Omit<Checklist, 'steps'> &
   Required<Pick<Checklist, 'target' | 'hosts'>> & {
     readonly kind: string;
+    readonly turns: (saved: SavedState) => readonly Turn[];
+    /** Returns all steps: the checklist's own, and those that its turns need. */
+    readonly steps: (saved: SavedState) => readonly Step[];
     /** The hosts that the command names after the target, if there are any. */
     readonly newHosts?: readonly HostAddress[];
     /** The observers, if it is a change of all other peers. */

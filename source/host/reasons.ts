@@ -91,6 +91,7 @@ export const REASONS = {
     'hook-late':
       'It has not run yet, because %s is still starting. The host waits on, and then runs it. A retry waits for no unit.',
     'hook-early': 'It did not run, because %s is not back. Check that first: a retry waits for no unit.',
+    'hook-undrained': 'The host is no longer drained, so weave was left alone. Try again.',
     'hook-changed': 'The hook %s has changed since you confirmed it, so nothing ran. Try again.',
     'weave-silent': "Weave doesn't answer, so no unit was started, and no name or address restored.",
     'marks-unwritten': "The list of removed peers, %s, can't be written and is unchanged. Check its disk.",

@@ -96,6 +96,8 @@ const intent = entrySchema('intent', {
   attempt: z.int(),
   /** The host that gets the command. */
   on: text,
+  /** Set if it is not the step's own command, but its drain, or the hook that takes that back. */
+  hook: text.optional(),
   /** The command as people type it; missing for file edits. */
   says: text.optional(),
   /** The command line as sent. */

@@ -17,7 +17,7 @@ const RETURN_TIME: Millis = 180_000;
 /** The time for a hook, and for the script around it. */
 const RUN_TIME = HOOK_TIME + 30_000;
 
-/** The exit code if before-stop has not passed, and weave was left alone. */
+/** The exit code if the host is not drained, and weave was left alone. */
 export const EXIT_NOT_DRAINED = 78;
 
 export type { Occasion };
@@ -61,7 +61,7 @@ const drainArguments = (host: HostConfig, occasion: Occasion, hooks: ConfirmedHo
   hooks.afterStart ?? '-',
 ];
 
-/** Wraps a command that stops, resets or starts weave, so that before-stop runs first, and after-start is owed. */
+/** Wraps a command that stops, resets or starts weave, so that after-start is owed. With `beforeStop` it needs a drain. */
 export const withHooksAround = (
   host: HostConfig,
   occasion: Occasion,
@@ -72,10 +72,10 @@ export const withHooksAround = (
   ...inner,
   script: scripts.hooksAround,
   args: [...drainArguments(host, occasion, hooks), fate, inner.name, inner.script, ...inner.args],
-  timeout: inner.timeout + (hooks.beforeStop === undefined ? 0 : 2 * RUN_TIME),
+  timeout: inner.timeout + (hooks.beforeStop === undefined ? 0 : RUN_TIME),
 });
 
-/** Builds the command that runs before-stop alone. If no stop follows, the host runs after-start by itself. */
+/** Builds the command that runs before-stop. If no stop follows, the host runs after-start by itself. */
 export const drainCommand = (
   host: HostConfig,
   occasion: Occasion,

@@ -13,7 +13,7 @@ import { rebootContainers } from '../../source/demo/world/containers.ts';
 import { collectFindings } from '../../source/findings/index.ts';
 import { HOOK_NAMES, hookPath } from '../../source/host/hooks.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
-import { hookState, installHook, OWED } from '../simulation/world/hook-scripts.ts';
+import { DRAINED, hookState, installHook, OWED } from '../simulation/world/hook-scripts.ts';
 import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
 import { memoryTest } from '../support/change/memory-test.ts';
@@ -57,7 +57,7 @@ describe('in simulated time', () => {
     ['restart-peer', h2, {}, TURN],
     ['restart-together', null, {}, TURN],
     ['set', null, { settings: ['WEAVE_DEBUG=1'] }, TURN],
-    ['remove-peer', h2, {}, 'ready before-stop ready'],
+    ['remove-peer', h2, {}, 'ready before-stop'],
   ] as const)(
     '%s runs them in order, and a slow drain is no outage',
     async (kind, target, args, expected) => {
@@ -76,7 +76,7 @@ describe('in simulated time', () => {
     const change = await start('restart-all');
     await asked(change, `stop:${h1}`);
     expect(screenOf(change)).toMatch(
-      /before-stop && systemctl stop.*10 min.*ready must pass first on h1 h2 h3.*hooks\/after-start/s,
+      /ready must pass first on h1 h2 h3.*before-stop && systemctl stop.*10 min.*hooks\/after-start/s,
     );
     await confirm(change, `stop:${h1}`);
     await confirm(change, `stop:${h2}`, { rest: true });
@@ -231,10 +231,109 @@ describe('in simulated time', () => {
   it('runs after-start when a reboot for maintenance has started weave', async () => {
     const { site, calls } = await open();
     const change = await start('restart-peer', h2, { maintenance: true });
+    await asked(change, 'stop');
+    expect(screenOf(change)).toContain('after-start runs without another question');
     await confirm(change, 'stop');
-    await confirm(change, 'work');
+    await asked(change, 'work');
     await site.demo.faults.run('reboot h2');
-    expect([(await drive(change, careless)).how, calls('h2')]).toEqual(['finished', TURN]);
+    await untilShown(change, /^done/);
+    expect(calls('h2')).toBe(TURN);
+  });
+
+  it('asks before an after-start that was edited during the maintenance', async () => {
+    const { site, calls, install } = await open();
+    const change = await start('restart-peer', h2, { maintenance: true });
+    await confirm(change, 'stop');
+    await asked(change, 'work');
+    install('h2', 'after-start', 'echo new');
+    await site.demo.faults.run('reboot h2');
+    await asked(change, 'hook-after-start');
+    expect([calls('h2'), screenOf(change).includes('systemctl stop')]).toEqual(['ready before-stop', false]);
+  });
+
+  describe('after a long drain', () => {
+    /** Confirms the first stop of a change, and returns while h2 is being drained. */
+    const untilDraining = async (kind: ChangeRequest['kind'] = 'restart-peer', peers = 3) => {
+      const opened = await open('healthy', peers);
+      opened.install('h2', 'before-stop', 'sleep 120');
+      const change = await start(kind, kind === 'restart-all' ? null : h2);
+      if (kind === 'restart-all') await confirm(change, `stop:${h1}`);
+      if (kind === 'remove-peer') await confirm(change, 'disable', { group: true, typed: 'h2' });
+      else await confirm(change, kind === 'restart-all' ? `stop:${h2}` : 'stop');
+      await untilShown(change, /^draining\nDraining h2\. Weave still runs there\./);
+      const onH2 = () => opened.site.done.filter((command) => JSON.stringify(command).includes('h2'));
+      return { ...opened, change, onH2 };
+    };
+    /** The same, until the second guard waits for h3. */
+    const untilHeld = async (kind?: ChangeRequest['kind']) => {
+      const opened = await untilDraining(kind);
+      opened.install('h3', 'ready', 'echo lagging', 'exit 1');
+      await untilShown(opened.change, /^waiting\nh2 is drained.*ready on h3 has not passed/s);
+      return opened;
+    };
+
+    it.each(['restart-peer', 'remove-peer'] as const)(
+      '%s waits with the host drained if another is no longer ready, and drains only once',
+      async (kind) => {
+        const { change, site, install, calls } = await untilHeld(kind);
+        expect([site.done, calls('h2')]).toEqual([[], 'ready before-stop']);
+        install('h3', 'ready');
+        expect((await drive(change, careless)).how).toBe('finished');
+        expect(calls('h2').match(/before-stop/g)).toHaveLength(1);
+      },
+    );
+
+    it('weave is not stopped unasked if another peer has lost power', async () => {
+      const { change, site } = await untilDraining('restart-peer', 5);
+      await site.demo.faults.run('off h3');
+      await untilShown(change, /h2 is drained.*h3.*without/s);
+      expect(site.done).toEqual([]);
+    });
+
+    it.each([
+      ['a pause', 'restart-peer', 'pause'],
+      ['a pause of a removal', 'remove-peer', 'pause'],
+      ['giving up', 'restart-peer', 'give-up'],
+    ] as const)('%s puts the host back', async (_, kind, event) => {
+      const { change, site, calls } = await untilHeld(kind);
+      change.send({ kind: event });
+      await untilShown(change, /Log/);
+      expect([site.done, calls('h2')]).toEqual([[], expect.stringMatching(/^ready before-stop after-start/)]);
+      expect(screenOf(change)).not.toMatch(/owe/);
+      expect(recordOf(change)).toContain('called off after the drain');
+    });
+
+    it('a pause during the drain stops nothing', async () => {
+      const { change, site, calls } = await untilDraining();
+      change.send({ kind: 'pause' });
+      await untilShown(change, /Log/);
+      expect([site.done, calls('h2')]).toEqual([[], expect.stringMatching(/^ready before-stop after-start/)]);
+    });
+
+    it('a skip puts the host back before the next turn', async () => {
+      const { change, install, calls, onH2 } = await untilHeld('restart-all');
+      change.send({ kind: 'skip', reason: 'later' });
+      install('h3', 'ready');
+      await asked(change, `stop:${h3}`);
+      expect([onH2(), calls('h2')]).toEqual([[], TURN]);
+    });
+
+    it('a failed after-start keeps the change from ending quietly', async () => {
+      const { change, install } = await untilHeld();
+      install('h2', 'after-start', 'echo no balancer', 'exit 1');
+      change.send({ kind: 'pause' });
+      await untilShown(change, /^failed.*no balancer.*h2 may be out of service/s);
+    });
+
+    it('a host that was put back by its watchdog is drained again only after a question', async () => {
+      const { change, machine, install, calls } = await untilHeld();
+      machine('h2').files.remove(DRAINED);
+      install('h3', 'ready');
+      await asked(change, 'stop');
+      expect(calls('h2').match(/before-stop/g)).toHaveLength(1);
+      await drive(change, careless);
+      expect(calls('h2').match(/before-stop/g)).toHaveLength(2);
+    });
   });
 
   it('runs after-start only when the containers are back that a restart of Docker has left behind', async () => {
@@ -334,6 +433,7 @@ describe('with the real scripts', () => {
     const request = { kind: 'restart-peer', target: h2, reason: '' } as const;
     const { killed, end } = await killConsoles(site, request, pointsOf(['stop'], ['running']), careless);
     expect([killed.length, end.how]).toEqual([1, 'finished']);
-    expect(machine.files.read('calls')).toMatch(/^(ready\n)+before-stop\n(ready\n)*after-start\n(ready\n)+$/);
+    // The first drain had no stop, so the host took it back by itself.
+    expect(machine.files.read('calls')).toMatch(/^((ready\n)+before-stop\nafter-start\n){2}(ready\n)+$/);
   });
 });

@@ -7,12 +7,12 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { describeLeftByReboot, leftByReboot } from '../checks/network/containers.ts';
 import { distinctNames, listOrCount, type Placed, type Row } from '../describe/row.ts';
-import { maintenanceOf, type Step } from '../steps/step.ts';
-import { findAtRisk, restartedHosts } from './additions/at-risk.ts';
+import { hostsOfTurns, isMaintenance, leavingHosts, restartedHosts, type Turn } from '../steps/turn.ts';
+import { findAtRisk } from './additions/at-risk.ts';
 import { describeAtRisk, listSome } from './additions/describe.ts';
 import { LONG_INTERVAL } from './health.ts';
 import { listApplications } from './list.ts';
-import { leavingHosts, runningDependents } from './plan.ts';
+import { runningDependents } from './plan.ts';
 import { applicationsOn, containersStoppingWithWeave } from './running.ts';
 import { runningContainers, workloadOn } from './workload.ts';
 
@@ -44,13 +44,13 @@ const longIntervals = (context: CheckContext, ids: readonly HostAddress[]): read
       return msg`${name} on ${hostRef(id)} (every ${format(checkInterval)})`;
     });
 
-/** Returns what stops with weave, what these steps bring back, and what they wait for. */
+/** Returns what stops with weave, what these turns bring back, and what they wait for. */
 export function forecastApplications(
-  steps: readonly Step[],
+  turns: readonly Turn[],
   peers: readonly HostAddress[],
   context: CheckContext,
 ) {
-  const [restarted, leaving] = [restartedHosts(steps), leavingHosts(steps)];
+  const [restarted, leaving] = [restartedHosts(turns), leavingHosts(turns)];
   const watched = restarted.length > 0 ? peers : [];
   const find = (
     ids: readonly HostAddress[],
@@ -60,7 +60,7 @@ export function forecastApplications(
       const facts = applicationsOn(context, host);
       return facts ? namesOn(facts, host).map(({ name }) => ({ host, name })) : [];
     });
-  const maintained = steps.flatMap((step) => maintenanceOf(step)?.host ?? []);
+  const maintained = hostsOfTurns(turns, isMaintenance);
   return {
     restartedUnits: find(restarted, (facts) =>
       runningDependents(facts).filter((unit) => !isFinishedWork(unit) && !unit.isTransient),
@@ -73,7 +73,7 @@ export function forecastApplications(
         .filter(({ unit }) => !runningDependents(facts).some(({ name }) => name === unit))
         .map(({ unit, program, pid }) => ({ name: unit ?? `${program} (pid ${pid})` })),
     ),
-    additions: findAtRisk(steps, context),
+    additions: findAtRisk(turns, context),
     leftBehind: leftByReboot(context, maintained).filter(({ isOffered }) => isOffered),
     healthChecks: find(watched, (_, id) => awaitedHealthChecks(context, id)),
     slowChecks: longIntervals(context, watched),

@@ -6,20 +6,10 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check
 import { checkHostFacts } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
-import { defineState, flagField, type SavedState } from '../saved-state.ts';
+import { defineState, flagField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import {
-  alsoReading,
-  alsoSaving,
-  commandOf,
-  maintenanceOf,
-  requireHost,
-  type Step,
-  startsWeave,
-  step,
-  trafficOf,
-  waitUpTo,
-} from '../steps/step.ts';
+import { alsoReading, alsoSaving, commandOf, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
+import { type ChangeScope, isMaintenance, type Turn } from '../steps/turn.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { containerActions } from './advice.ts';
 import { isContainer, isInTurn, savedBaseline } from './baseline.ts';
@@ -108,37 +98,29 @@ function reviveStep(host: HostConfig): Step {
   });
 }
 
+/** Makes the start of a maintenance plan that step, if the host had containers. */
+export function notingContainers(start: Step, turn: Turn, { saved }: ChangeScope): Step {
+  const id = start.on;
+  if (id === null || !isMaintenance(turn) || !isInTurn(saved, id)) return start;
+  // A resumed change may have yet to read the host's list.
+  if (!isListOnHost(saved, id) && !savedBaseline(saved, id)?.applications.some(isContainer)) return start;
+  return alsoSaving(alsoReading(start, readsOn([id], 'applications')), () =>
+    state.write({ hasStep: true }, id),
+  );
+}
+
+export function containersStep(turn: Turn, { saved, hosts }: ChangeScope): Step | undefined {
+  const id = turn.start?.on;
+  return id && isMaintenance(turn) && state.read(saved, id).hasStep
+    ? reviveStep(requireHost(hosts, id))
+    : undefined;
+}
+
 /** Keeps after-start out of the job of a start while containers are missing, since it puts the host back into service. */
-function heldBack(hook: Step): Step {
+export function awaitingContainers(hook: Step | undefined, turn: Turn): Step | undefined {
   const action = commandOf(hook);
-  if (action === undefined) return hook;
+  if (!hook || !action || !isMaintenance(turn)) return hook;
   const inJob: typeof action.inJob = (id, context) =>
     revivalOf(context, id).length > 0 ? null : (action.inJob?.(id, context) ?? null);
   return { ...hook, action: { ...action, inJob } };
-}
-
-/** Adds that step on each host where a person has worked: before its hook after-start, or else before its traffic test. */
-export function withRevival(
-  steps: readonly Step[],
-  saved: SavedState,
-  hosts: readonly HostConfig[],
-): readonly Step[] {
-  const maintained = steps.flatMap((one) => maintenanceOf(one)?.host ?? []);
-  const followers = maintained.map((id) =>
-    steps.find((one) => (one.isAfterStart && one.on === id) || trafficOf(one)?.only === id),
-  );
-  return steps.flatMap((one) => {
-    const id = one.on ?? trafficOf(one)?.only;
-    if (id === undefined || !maintained.includes(id)) return one;
-    if (followers.includes(one))
-      return [...(state.read(saved, id).hasStep ? [reviveStep(requireHost(hosts, id))] : []), heldBack(one)];
-    // A resumed change may have yet to read the host's list.
-    const hadContainers =
-      isInTurn(saved, id) &&
-      (isListOnHost(saved, id) || savedBaseline(saved, id)?.applications.some(isContainer));
-    if (!startsWeave(one) || !hadContainers) return one;
-    return alsoSaving(alsoReading(one, readsOn([id], 'applications')), () =>
-      state.write({ hasStep: true }, id),
-    );
-  });
 }

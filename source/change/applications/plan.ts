@@ -14,9 +14,15 @@ import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
 import { type CheckIssue, warn, withCommands } from '../checks/result.ts';
-import { commandOf, hostAddresses, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
-import { DISABLE_STEP_ID } from '../steps/unit.ts';
-import { restartedHosts } from './additions/at-risk.ts';
+import { hostAddresses } from '../steps/step.ts';
+import {
+  type ChangeScope,
+  finishesAlone,
+  hostsOfTurns,
+  isRestart,
+  leavingHosts,
+  restartedHosts,
+} from '../steps/turn.ts';
 import { listSome } from './additions/describe.ts';
 import { applicationsOn } from './running.ts';
 import { owedUnits, type StoppingChange, typedSystemctl } from './stopped-units.ts';
@@ -24,13 +30,6 @@ import { owedUnits, type StoppingChange, typedSystemctl } from './stopped-units.
 // The warnings of a plan about the applications.
 
 const MAX_NAMED = 12;
-
-/** Returns the hosts on which weave is not to run again after these steps. */
-export function leavingHosts(steps: readonly Step[]): readonly HostAddress[] {
-  const ending = steps.filter((step) => step.id === DISABLE_STEP_ID || commandOf(step)?.weave === 'resets');
-  const started = steps.filter((step) => commandOf(step)?.weave === 'starts').flatMap(stepHosts);
-  return [...new Set(ending.flatMap(stepHosts))].filter((id) => !started.includes(id));
-}
 
 export const runningDependents = (facts: ApplicationFacts) => findDependents(facts).stopping.filter(isUp);
 
@@ -169,16 +168,11 @@ const nothingStartsWeave = (paused: readonly HostAddress[], leaving: readonly Ho
       ]),
   );
 
-/** Returns the checks about applications for the pre-check of these steps, whose jobs must be marked. */
-export function applicationChecks(
-  steps: readonly Step[],
-  hosts: readonly HostConfig[],
-  change: StoppingChange,
-): readonly Check[] {
-  const [restarted, leaving] = [restartedHosts(steps), leavingHosts(steps)];
-  const paused = restarted.filter((id) =>
-    steps.some((step) => stopsWeave(step) && !step.job && step.on === id),
-  );
+/** Returns the checks about applications for the pre-check. */
+export function applicationChecks(change: ChangeScope): readonly Check[] {
+  const { turns, hosts } = change;
+  const [restarted, leaving] = [restartedHosts(turns), leavingHosts(turns)];
+  const paused = hostsOfTurns(turns, (turn) => isRestart(turn) && !finishesAlone(turn));
   return [
     ...(restarted.length > 0 ? [unitsComeBack(hosts, restarted, change)] : []),
     ...(paused.length + leaving.length > 0 ? [nothingStartsWeave(paused, leaving)] : []),

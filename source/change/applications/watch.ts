@@ -1,23 +1,29 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { isWeaveStopped, withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import { findHook, runsHooks } from '../hooks/state.ts';
+import { awaitsStop, findHook, runsHooks } from '../hooks/state.ts';
 import { changeState, defineState, flagField, listField, type SavedState, saveEach } from '../saved-state.ts';
 import {
+  alsoChecking,
   alsoReading,
   alsoSaving,
-  commandOf,
-  FINAL_CHECK_ID,
   hostAddresses,
-  resetHostsOf,
   type Step,
+  savingBefore,
   startsWeave,
   stepHosts,
-  stopsWeave,
   trafficOf,
 } from '../steps/step.ts';
-import { restartedHosts } from './additions/at-risk.ts';
+import {
+  type ChangeScope,
+  finishesAlone,
+  isRestart,
+  type Turn,
+  takesPeerOut,
+  turnHosts,
+  wipedHosts,
+} from '../steps/turn.ts';
 import { isContainer, isInTurn, NEVER_STOPPED, savedBaseline } from './baseline.ts';
 import { hasAnythingAtStake, planGuard, stopGuard } from './guard.ts';
 import { isListOnHost } from './host-lists.ts';
@@ -28,7 +34,7 @@ import { captureBaseline, noteWeaveIsBack, observeHost, openBaseline, settleBase
 import { applicationsAreBack, nothingIsGone, type Watch } from './wait.ts';
 import { workloadOn } from './workload.ts';
 
-// Makes every change that stops or resets weave watch the applications of all peers.
+// The parts of a turn that watch the applications of all peers.
 
 const siteState = defineState({
   /** Empty if the pre-check has found no application and no hook after-start, which spares the readings around each stop. */
@@ -48,7 +54,7 @@ function surveySite(context: CheckContext, peers: readonly HostAddress[]): Saved
   };
 }
 
-type Site = Omit<Watch, 'hostsIn'> & { readonly saved: SavedState; readonly change: StoppingChange };
+export type Site = Omit<Watch, 'hostsIn'> & { readonly saved: SavedState; readonly change: StoppingChange };
 
 /** A host without applications holds nothing up, even if it doesn't answer. */
 function hasList(context: CheckContext, id: HostAddress): boolean {
@@ -64,31 +70,28 @@ const asksAbout = (context: CheckContext, own: readonly HostAddress[], id: HostA
   savedBaseline(context.saved, id)?.backAt !== NEVER_STOPPED ||
   (!own.includes(id) && own.some((one) => hasAnythingAtStake(context, one)));
 
-function savingBefore(step: Step, save: (context: CheckContext) => SavedState): Step {
-  const action = commandOf(step);
-  if (action === undefined) return step;
-  const saveBefore = (context: CheckContext) => ({ ...action.saveBefore?.(context), ...save(context) });
-  return { ...step, action: { ...action, saveBefore } };
-}
-
-/** Makes a stop save the baselines. One that finds weave stopped sends nothing, and so saves them at its end. */
-function capturing(stop: Step, { hosts, change }: Site): Step {
+/**
+ * Makes the stop of a restart save the baselines. Its own hosts get theirs before a drain, which may stop applications,
+ * and the others only after the second guard. A stop that finds weave stopped sends nothing, and so saves them at its end.
+ */
+export function capturing(stop: Step, turn: Turn, { hosts, change }: Site): Step {
+  if (!isRestart(turn)) return stop;
   const own = stepHosts(stop);
+  const kind = finishesAlone(turn) ? 'job' : 'open';
   const capture = (context: CheckContext, ids: readonly HostAddress[]) =>
-    saveEach(ids, (id) => {
-      const kind = stop.job ? 'job' : 'open';
-      return captureBaseline(
+    saveEach(ids, (id) =>
+      captureBaseline(
         context,
         id,
         own.includes(id) ? kind : 'elsewhere',
         change,
         asksAbout(context, own, id),
-      );
-    });
-  const saving = savingBefore(alsoReading(stop, readsOn(own, 'applications')), (context) =>
-    capture(context, [...new Set([...own, ...hosts])]),
-  );
-  return alsoSaving(saving, (context) =>
+      ),
+    );
+  let step = alsoReading(stop, readsOn(own, 'applications'));
+  step = savingBefore(step, (context) => capture(context, own), 'drain');
+  step = savingBefore(step, (context) => capture(context, [...new Set([...own, ...hosts])]));
+  return alsoSaving(step, (context) =>
     capture(
       context,
       own.filter((id) => isWeaveStopped(context, id) && !isInTurn(context.saved, id)),
@@ -97,14 +100,19 @@ function capturing(stop: Step, { hosts, change }: Site): Step {
 }
 
 /** Holds a stop or a reset back while a replica may be missing. */
-function guarding(stop: Step, site: Site): Step {
-  const { hosts, saved } = site;
+export function guarding(stop: Step, site: Site): Step {
+  const { hosts, saved, change } = site;
   if (hosts.length === 0) return stop;
   const own = stepHosts(stop);
   const guard = stopGuard(own, hosts);
   // A deletion leaves the list at this stop, so it is asked about even if only a later stop has anything at stake.
   const listed = (context: CheckContext) =>
-    hosts.filter((id) => savedBaseline(context.saved, id)?.backAt !== null && hasList(context, id));
+    hosts.filter(
+      (id) =>
+        savedBaseline(context.saved, id)?.backAt !== null &&
+        hasList(context, id) &&
+        !awaitsStop(context, id, change.id),
+    );
   const awaited = (context: CheckContext) => listed(context).filter((id) => asksAbout(context, own, id));
   // A restart of several at once is no turn, and may be the rollback for an application that has failed.
   const waits = startsWeave(stop)
@@ -125,7 +133,7 @@ function guarding(stop: Step, site: Site): Step {
 }
 
 /** Makes a step after a start wait for the applications. No question at the final check could prevent anything. */
-function awaiting(step: Step, site: Site): Step {
+export function awaiting(step: Step, site: Site): Step {
   const { hosts, saved } = site;
   if (hosts.length === 0) return step;
   const watch = { ...site, hostsIn: (context: CheckContext) => hosts.filter((id) => hasList(context, id)) };
@@ -148,56 +156,27 @@ function awaiting(step: Step, site: Site): Step {
   };
 }
 
-/** Makes each stop save the baselines, and the test after each start wait for the hosts whose weave runs by then. */
-function withTurns(steps: readonly Step[], site: Site): readonly Step[] {
-  let stopped: readonly HostAddress[] = [];
-  return steps.map((step) => {
-    if (stopsWeave(step)) stopped = [...stopped, ...stepHosts(step)];
-    if (startsWeave(step)) stopped = stopped.filter((id) => !stepHosts(step).includes(id));
-    if (stopsWeave(step)) return capturing(step, site);
-    if (trafficOf(step)?.only === undefined && step.id !== FINAL_CHECK_ID) return step;
-    return awaiting(step, { ...site, hosts: site.hosts.filter((id) => !stopped.includes(id)) });
-  });
-}
-
-/** Returns the steps that take a running weave away. Nothing may delay the reset of a stale peer. */
-function guardedSteps(steps: readonly Step[]): readonly Step[] {
-  const stopped = steps.filter(stopsWeave).flatMap(stepHosts);
-  const resetsRunningWeave = (step: Step) => resetHostsOf([step]).some((id) => !stopped.includes(id));
-  return steps.filter((step) => (stopsWeave(step) && !step.isUrgent) || resetsRunningWeave(step));
-}
-
-/** The steps must have their jobs and traffic tests already. */
-export function withApplicationChecks(
-  steps: readonly Step[],
-  saved: SavedState,
-  configs: readonly HostConfig[],
-  change: StoppingChange,
-): readonly Step[] {
-  const [first, ...rest] = steps;
-  if (first === undefined) return [];
-  const peers = hostAddresses(configs);
-  const [guarded, restarted] = [guardedSteps(steps), restartedHosts(steps)];
-  const guard = guarded.length > 0 ? planGuard(guarded.map(stepHosts), peers) : undefined;
-  const checks = [...(guard ? [guard.check] : []), ...applicationChecks(steps, configs, change)];
-  const preCheck = { ...first, preconditions: [...first.preconditions, ...checks] };
-  if (guarded.length + restarted.length === 0) return [preCheck, ...rest];
-
+/** Returns the peers whose applications the turns of a change watch. */
+export function watchedSite(change: ChangeScope): Site {
+  const { saved, hosts, turns } = change;
   const { absentPeers = [] } = changeState.read(saved);
+  const hasAny = siteState.read(saved).hosts?.length !== 0 || runsHooks(saved);
   const isWatched = (id: HostAddress) =>
-    isInTurn(saved, id) ||
-    (!absentPeers.includes(id) &&
-      (siteState.read(saved).hosts?.length !== 0 || runsHooks(saved) || savedBaseline(saved, id) !== null));
-  const site = {
-    hosts: withoutLeftOutHosts({ saved }, peers).filter(isWatched),
-    resetHosts: resetHostsOf(steps),
+    isInTurn(saved, id) || (!absentPeers.includes(id) && (hasAny || savedBaseline(saved, id) !== null));
+  return {
+    hosts: withoutLeftOutHosts({ saved }, hostAddresses(hosts)).filter(isWatched),
+    resetHosts: wipedHosts(turns),
     saved,
     change,
   };
-  const withGuards = rest.map((step) => (guarded.includes(step) ? guarding(step, site) : step));
-  const later = restarted.length > 0 ? withTurns(withGuards, site) : withGuards;
-  return [
-    alsoSaving(preCheck, (context) => ({ ...surveySite(context, peers), ...guard?.accept(context) })),
-    ...later,
-  ];
+}
+
+/** Makes the pre-check guard all turns in advance, and save the first baselines. */
+export function surveying(preCheck: Step, change: ChangeScope): Step {
+  const peers = hostAddresses(change.hosts);
+  const stops = change.turns.filter(takesPeerOut).map(turnHosts);
+  const guard = stops.length > 0 ? planGuard(stops, peers) : undefined;
+  const step = alsoChecking(preCheck, [...(guard ? [guard.check] : []), ...applicationChecks(change)]);
+  if (!guard && !change.turns.some(isRestart)) return step;
+  return alsoSaving(step, (context) => ({ ...surveySite(context, peers), ...guard?.accept(context) }));
 }

@@ -22,6 +22,8 @@ function checkingText(run: Run, step: Step): Message {
   const phase = run.phases[run.at];
   if (phase?.phase === 'checking' && phase.answer)
     return 'Checking that nothing has failed while the question was open. The step then begins.';
+  if (run.drained.length > 0)
+    return 'Checking that nothing has failed during the drain. The step then goes on.';
   if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
   const title = currentTask(run)?.title ?? step.title;
   if (step.job && !beginsJob(step)) return msg`Checking what the host has done: ${lowerFirst(title)}`;

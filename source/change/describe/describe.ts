@@ -15,6 +15,7 @@ import { currentOutages } from '../outages/run-outages.ts';
 import type { Step } from '../steps/step.ts';
 import { blockedPanel, type LikelyCause } from './blocked.ts';
 import { checkingPanel } from './checking.ts';
+import { hookPanel, withDrainedHosts } from './drain.ts';
 import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
 import { maintenancePanel } from './maintenance.ts';
 import { noteFacts } from './note.ts';
@@ -57,7 +58,13 @@ const currentStepPanel = (
   const whileChecking = (): DraftPanel => {
     // Steps that were confirmed together run host after host without a question. During the checks between two hosts,
     // keep showing their progress. No command runs then, so the elapsed time is null.
-    if (isGroupConfirmed && task && run.at > task.first && hostCount(task.steps) > 1)
+    if (
+      isGroupConfirmed &&
+      task &&
+      run.at > task.first &&
+      run.drained.length === 0 &&
+      hostCount(task.steps) > 1
+    )
       return runningPanel(run, step, task, null);
     return checkingPanel(run, step, 'since' in phase ? phase.since : now, now);
   };
@@ -143,8 +150,9 @@ export const describeChange = (
     return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run), lockExit?.leftOn));
   }
   const work = maintenancePanel(run, now);
-  const ofStep = work?.shown ?? withWaysOut(run, currentStepPanel(run, steps, now, options));
-  const shown = withOpenOutages(run, ofStep, work?.expectedAway);
+  const ofStep =
+    hookPanel(run, now) ?? work?.shown ?? withWaysOut(run, currentStepPanel(run, steps, now, options));
+  const shown = withOpenOutages(run, withDrainedHosts(run, ofStep), work?.expectedAway);
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
   // confirmed twice.

@@ -62,7 +62,7 @@ const stepEffectLines = (run: Run, step: Step, isInFull = false): readonly Draft
     ];
   });
   const proviso = commandOf(step)?.proviso;
-  return proviso ? [...commandLines, indentedLine(proviso)] : commandLines;
+  return proviso ? [indentedLine(proviso), ...commandLines] : commandLines;
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */

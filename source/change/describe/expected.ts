@@ -28,11 +28,11 @@ const whoIsAffected: Expectation = (run) => {
   return affected ? summarizeAffected(affected, 'The JSON of the plan') : [];
 };
 
-const applications: Expectation = ({ procedure: { steps, initialState, hosts } }, context) =>
-  describeApplications(forecastApplications(steps(initialState), hostAddresses(hosts), context));
+const applications: Expectation = ({ procedure: { turns, initialState, hosts } }, context) =>
+  describeApplications(forecastApplications(turns(initialState), hostAddresses(hosts), context));
 
-const hooks: Expectation = ({ procedure: { steps, initialState } }, context) => {
-  const list = listPlannedHooks(steps(initialState), context);
+const hooks: Expectation = ({ procedure: { turns, initialState } }, context) => {
+  const list = listPlannedHooks(turns(initialState), context);
   return list === null ? [] : [msg`These hooks run as root: ${list}.`];
 };
 

@@ -28,6 +28,13 @@ export const WORK_STATES = {
   overdue: { state: 'not back from its reboot', phase: 'blocked' },
 } as const satisfies Record<string, Status>;
 
+function describeDrain({ drained, phases, at }: Run): string | null {
+  const phase = phases[at];
+  if (phase?.phase !== 'running') return drained.length > 0 ? 'drained' : null;
+  if (!phase.hook) return null;
+  return phase.hook.name === 'before-stop' ? 'draining' : 'putting back';
+}
+
 function describeStep({ sent }: Run, step: Step, phase: Status['phase']): string {
   if (phase === 'failed') return 'a step has failed';
   if (phase === 'uncertain') return 'result unknown';
@@ -46,7 +53,7 @@ function currentStatus(run: Run, now: Millis): Status {
   const phase = isRoutineWait ? 'verifying' : (run.phases[run.at]?.phase ?? 'waiting');
   if (!step || run.ended) return { state: 'not finished', phase: 'blocked' };
   if (run.skipping.has(step.id)) return { state: 'skipped', phase: 'skipped' };
-  return { state: describeStep(run, step, phase), phase };
+  return { state: describeDrain(run) ?? describeStep(run, step, phase), phase };
 }
 
 /** Returns the turn of each host; none if the change is no patch day. */

@@ -44,11 +44,11 @@ const whoIsAffected: Subject = (run) => {
   return affected ? affectedRows(affected) : [];
 };
 
-const applications: Subject = ({ procedure: { steps, initialState, hosts } }, context) =>
-  applicationRows(forecastApplications(steps(initialState), hostAddresses(hosts), context));
+const applications: Subject = ({ procedure: { turns, initialState, hosts } }, context) =>
+  applicationRows(forecastApplications(turns(initialState), hostAddresses(hosts), context));
 
-const hooks: Subject = ({ procedure: { steps, initialState } }, context) => {
-  const list = listPlannedHooks(steps(initialState), context);
+const hooks: Subject = ({ procedure: { turns, initialState } }, context) => {
+  const list = listPlannedHooks(turns(initialState), context);
   return list === null
     ? []
     : [

@@ -124,7 +124,6 @@ export const runningPanel = (
   // A pause takes effect after the current host if the hosts are handled one by one, otherwise after the whole step.
   const pausePoint =
     hostMarks.length > 0 && !haveLaterStepsBegun && step.on !== null ? hostName(run, step.on) : 'this step';
-  const note = run.context && commandOf(step)?.whileRunning?.(run.context);
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',
@@ -134,7 +133,6 @@ export const runningPanel = (
       '',
       ...(hosts.length > 0 ? [indentedLine(hosts.join('   ')), ''] : []),
       ...progressLines(run.phases[run.at]),
-      ...(note ? [indentedLine(note), ''] : []),
       run.pausing ? `Pauses after ${isJob ? 'the start' : pausePoint}.` : 'No action needed.',
     ],
     run.pausing ? [] : [panelAction('pause', `pause after ${pausePoint}`)],

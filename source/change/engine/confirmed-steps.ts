@@ -79,11 +79,11 @@ export const shownForConfirmation = (run: Run, step: Step, context: CheckContext
 export const isSameShown = (a: Fingerprints, b: Fingerprints): boolean =>
   a.size === b.size && [...a].every(([id, shown]) => b.get(id)?.same(shown) === true);
 
-/** Returns what a person reads of a step: the changed lines of its file, or its command. */
+/** Returns what a person reads of a step: the changed lines of its file, or its command without the address of its host. */
 const visibleEffect = (step: Step, context: CheckContext): string =>
   JSON.stringify(
     stepDiff(step, context)?.lines ??
-      stepCommands(step, context).map(({ command }) => [command.says, command.does]),
+      stepCommands(step, context).map(({ on, command }) => [command.says?.replaceAll(on, ''), command.does]),
   );
 
 /**

@@ -9,6 +9,7 @@ import { isAlreadyDone, runPostconditions, type Step, stepCommands } from '../st
 import { isLeftOut } from './absence.ts';
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
+import { hasDrainLapsed } from './drain.ts';
 import { outcomeFromJob } from './job.ts';
 import { followReboot } from './maintenance.ts';
 import { isAccepted, runPreconditions, stepCommand, unresolvedChecks } from './preconditions.ts';
@@ -131,7 +132,7 @@ function renewalsBeforeStart(
   });
 }
 
-/** Starts a step whose checks pass, if an answer or its group's confirmation covers it. Otherwise it asks. */
+/** Starts a step whose checks pass, if an answer or an earlier confirmation covers it. Otherwise it asks. */
 const startOrAsk = (
   run: Run,
   step: Step,
@@ -151,7 +152,10 @@ const startOrAsk = (
       : undefined;
   if (isFresh && answer && isSameShown(answer.shown, ready.shown))
     return executeStep({ ...readyRun, confirmedGroup: answer.confirmedGroup }, step, now, ready, answer);
-  if (!isFresh || !isCoveredByGroup(run, step, checks, ready.shown))
+  const isConfirmed =
+    isCoveredByGroup(run, step, checks, ready.shown) ||
+    (!run.sent.has(step.id) && step.confirmedEarlier?.(context));
+  if (!isFresh || !isConfirmed || hasDrainLapsed(run, step))
     return [{ ...readyRun, confirmedGroup: null }, readEffects];
   return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
 };

@@ -2,12 +2,12 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { Outcome } from '../../remote/command.ts';
 import { jobCommand, outcomeOfPart } from '../../remote/job.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { findJobPart, hasReachedStart, whyNoJobRecord } from '../checks/service/job.ts';
 import type { HostCommand } from '../steps/action.ts';
 import { beginsJob, restOfJob } from '../steps/job.ts';
 import { commandOf, isAlreadyDone, requireHost, type Step, startsWeave, stepHosts } from '../steps/step.ts';
+import { findJobPart, hasReachedStart, whyNoJobRecord } from '../turn/job-record.ts';
 import type { BatchCommand, Run } from './run.ts';
-import { allSteps, currentStep } from './run-update.ts';
+import { allSteps, currentStep, runsOwnCommand } from './run-update.ts';
 
 // Sends the steps of a job as one command, and tells afterwards which of them the host has carried out. The same
 // reading of the host serves the console that sent the job, and one that resumes.
@@ -77,6 +77,6 @@ export function outcomeFromJob(run: Run, step: Step, context: CheckContext): Out
 export function mayHaveRunInJob(run: Run, step: Step): boolean {
   const first = step.job?.steps[0];
   if (first === undefined) return false;
-  if (currentStep(run)?.id === first) return run.sent.has(first) || run.phases[run.at]?.phase === 'running';
+  if (currentStep(run)?.id === first) return run.sent.has(first) || runsOwnCommand(run.phases[run.at]);
   return run.context !== null && outcomeFromJob(run, step, run.context) !== null;
 }

@@ -32,6 +32,7 @@ const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): R
   lock: { kind: 'held' },
   lastNumber: 0,
   sent: new Set(),
+  drained: [],
   doneByHand: new Map(),
   confirmedGroup: null,
   skipping: new Map(),

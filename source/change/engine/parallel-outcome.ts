@@ -17,16 +17,10 @@ type PartialOutcome = Extract<Outcome, { kind: 'lost' }> & {
   readonly missedBy: readonly HostAddress[];
 };
 
-/** The outcome of a command that was not sent, because a preparation has not succeeded. */
-type UnpreparedOutcome = Extract<Outcome, { kind: 'unsent' }> & {
-  /** How the preparations ended, and then the commands that took them back. */
-  readonly preparations: readonly HostOutcome[];
-};
-
 /** The outcome of a step's command. */
-export type StepOutcome = Outcome | PartialOutcome | UnpreparedOutcome;
+export type StepOutcome = Outcome | PartialOutcome;
 
-export const didNotRun = ({ outcome }: HostOutcome): boolean =>
+export const didNotRun = ({ outcome }: Pick<HostOutcome, 'outcome'>): boolean =>
   outcome.kind === 'unsent' || fenceRefusal(outcome) !== null;
 
 /** Says that the command did not run on a host, or that its result is unknown. Null if it ran to an end. */

@@ -5,7 +5,7 @@ import type { CheckContext } from '../checks/check.ts';
 import type { CheckRecord } from '../checks/result.ts';
 import { withSettledOutages } from '../outages/run-outages.ts';
 import { hostsToRead } from '../steps/reads.ts';
-import type { Step } from '../steps/step.ts';
+import { commandOf, type Step } from '../steps/step.ts';
 import { batchCandidates } from './batch.ts';
 import { outcomeFromJob } from './job.ts';
 import { recordEffect } from './record-state.ts';
@@ -120,7 +120,13 @@ export const completeStep = (
   const phases = run.procedure
     .steps(saved)
     .map((_, at): StepPhase => knownPhases[at] ?? { phase: 'waiting' });
-  const [next, effects] = continueRun({ ...run, phases, saved, at: run.at + 1 }, context, run.phases[run.at]);
+  // Where somebody else has stopped weave, after-start must wait for its start.
+  const drained = commandOf(step)?.weave ? [] : run.drained;
+  const [next, effects] = continueRun(
+    { ...run, phases, saved, drained, at: run.at + 1 },
+    context,
+    run.phases[run.at],
+  );
   // A pause waits until the whole batch or job has been verified.
   const isInBatch = next.phases[next.at]?.phase === 'verifying';
   const nextStep = currentStep(next);

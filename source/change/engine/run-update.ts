@@ -39,3 +39,7 @@ export const endAfter = ([run, effects]: RunUpdate, now: Millis, how: 'paused' |
     ...closeEffects,
   );
 };
+
+/** Whether the step's own command runs in this phase, and not a hook before it. */
+export const runsOwnCommand = (phase: StepPhase | undefined): boolean =>
+  phase?.phase === 'running' && !phase.hook;

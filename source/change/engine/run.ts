@@ -1,6 +1,7 @@
 import type { Message } from '../../base/text/message.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
+import type { HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
@@ -8,7 +9,7 @@ import type { CheckContext } from '../checks/check.ts';
 import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { HostCommand, Preparation } from '../steps/action.ts';
+import type { DrainCommand, HostCommand, HostOutcome } from '../steps/action.ts';
 import type { Step } from '../steps/step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 
@@ -30,11 +31,27 @@ type Answer = {
   readonly confirmed: Confirmation;
 };
 
+export type DrainHook = Exclude<HookName, 'ready'>;
+
+/** A person's decision against a stop, which waits until these hosts are back in service. */
+export type Leaving = {
+  readonly hosts: readonly HostAddress[];
+  readonly event:
+    | { readonly kind: 'pause' | 'give-up' | 'roll-back' }
+    | { readonly kind: 'skip'; readonly reason: string };
+};
+
 /** The state of one step. The usual order is waiting, checking, ready, running, verifying, done. */
 export type StepPhase =
   | { readonly phase: 'waiting' }
   /** Its hosts are being read: before its question, or once more after the `answer`. */
-  | { readonly phase: 'checking'; readonly since: Millis; readonly answer?: Answer }
+  | {
+      readonly phase: 'checking';
+      readonly since: Millis;
+      readonly answer?: Answer;
+      /** Set after a drain was taken back: what to do once its hosts are read. */
+      readonly leaving?: Leaving;
+    }
   /** A check blocks, is unknown, or warns and was not accepted. */
   | CheckedPhase<'blocked'>
   /** The step waits for the operator's confirmation. */
@@ -54,6 +71,9 @@ export type StepPhase =
       /** The number of this sending of the command. Outcomes and progress with another number are ignored. */
       readonly attempt: number;
       readonly progress?: Progress;
+      /** Set if it is not the step's own command that runs, but its drain, or the hook that takes that back. */
+      readonly hook?: { readonly name: DrainHook; readonly hosts: readonly HostAddress[] };
+      readonly leaving?: Leaving;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
   | (CheckedPhase<'uncertain'> & { readonly why: Message })
@@ -114,6 +134,8 @@ export type Run = {
   readonly lastNumber: number;
   /** The ids of the steps whose command may have run. */
   readonly sent: ReadonlySet<string>;
+  /** The drains that this session has sent, and that neither a stop nor after-start has followed. */
+  readonly drained: readonly DrainCommand[];
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
   /**
@@ -176,6 +198,13 @@ export type RunEvent =
       readonly outcome: StepOutcome;
       readonly batch?: readonly BatchOutcome[];
     }
+  /** How a `hook` has ended on each host. `putBack` has the hosts that were put back because it failed on another. */
+  | {
+      readonly kind: 'hook-outcome';
+      readonly attempt: number;
+      readonly outcomes: readonly HostOutcome[];
+      readonly putBack: readonly HostOutcome[];
+    }
   /** Check again. After a failure the step starts anew, and is confirmed again. */
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
@@ -225,7 +254,8 @@ export type RunEffect =
       readonly batch?: readonly BatchCommand[];
       /** Set if the hosts get a job: the commands of later steps that it contains. */
       readonly jobCommands?: readonly BatchCommand[];
-      readonly preparations?: readonly Preparation[];
+      /** Set if the commands run a hook in place of the step's own. If one fails, the other hosts get `putBack`. */
+      readonly hook?: { readonly name: DrainHook; readonly putBack: readonly HostCommand[] };
       readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }

@@ -5,6 +5,7 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { withOutagesOfStep } from '../outages/run-outages.ts';
 import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
+import { startDrain } from './drain.ts';
 import { withRestOfJob } from './job.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
@@ -25,18 +26,20 @@ const startVerifyingManualStep = (
 };
 
 /**
- * Starts the current step: sends the command that was shown, or begins to verify manual work. `confirmed` is missing if
+ * Starts the current step: sends its drain or else the command that was shown, or begins to verify manual work. `confirmed` is missing if
  * the confirmation of its group covers the step. The steps of `batch` start with it.
  */
 export const executeStep = (
   run: Run,
   step: Step,
   now: Millis,
-  { command, alongside }: PhaseOf<'ready'>,
+  { command, alongside, shown }: PhaseOf<'ready'>,
   { confirmed, batch = [] }: { readonly confirmed?: Confirmation; readonly batch?: readonly BatchCommand[] },
 ): RunUpdate => {
   const { action } = step;
   if (action.kind === 'human') return startVerifyingManualStep(run, step, now, action.when, confirmed);
+  const draining = startDrain(run, step, now, shown, confirmed);
+  if (draining !== null) return draining;
   const [on] = receivingHosts(step, run.context);
   if (command === null || on === undefined) return withEffects(run);
   // Attempts and confirmation ids share one counter. An outcome counts only if it carries the current attempt.
@@ -56,7 +59,6 @@ export const executeStep = (
   const next = { ...run, saved, phases, lastNumber: attempt };
   const { commands, jobCommands } = withRestOfJob(next, saving);
   const [first = { on, command }, ...others] = commands;
-  const preparations = (run.context && commandOf(step)?.preparations?.(run.context)) ?? [];
   return withEffects(next, {
     kind: 'run',
     step: step.id,
@@ -65,7 +67,6 @@ export const executeStep = (
     ...(alongside && { alongside: others }),
     ...(batch.length > 0 && { batch }),
     ...(jobCommands && { jobCommands }),
-    ...(preparations.length > 0 && { preparations }),
     confirmed,
   });
 };

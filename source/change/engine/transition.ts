@@ -15,6 +15,7 @@ import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
+import { onHookOutcome, puttingBackFirst } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
 import { onWorkDone } from './maintenance.ts';
 import { stepCheckKey, waivableResults } from './preconditions.ts';
@@ -35,7 +36,13 @@ import {
 import { leaveOutStep, skipStep } from './skip-step.ts';
 import { executeStep } from './start-step.ts';
 import { stepsSkippedTogether } from './step-groups.ts';
-import { maxContextAge, maxReadingAge, readHostsEffect, renewReadingsEffects } from './step-readings.ts';
+import {
+  areHostsReadSince,
+  maxContextAge,
+  maxReadingAge,
+  readHostsEffect,
+  renewReadingsEffects,
+} from './step-readings.ts';
 import { canGiveUp } from './stop-rules.ts';
 import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
 import { isSameApplication, withObservations } from './waiting.ts';
@@ -76,6 +83,11 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
   };
   const run = { ...before, context };
   const phase = run.phases[run.at];
+  if (phase?.phase === 'checking' && phase.leaving) {
+    const { since, leaving } = phase;
+    if (!areHostsReadSince(step, context, since, leaving.hosts)) return withEffects(run);
+    return transition(withPhase(run, { phase: 'checking', since }), leaving.event, now);
+  }
   const passedOver = passOverIfAbsent(run, step, context, now);
   if (passedOver !== null) return passedOver;
   switch (phase?.phase) {
@@ -252,11 +264,7 @@ const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate =
   return endAfter(withEffects(withNewLock, journalEffect(entry)), now, 'lost-lock');
 };
 
-/**
- * Applies an event to a run, and returns its next state and the effects to perform. A step starts only from
- * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
- */
-export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
+const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
   const step = currentStep(run);
   if (run.ended !== null || step === undefined) return ignoreEvent(run);
   switch (event.kind) {
@@ -268,6 +276,8 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
       return onConfirmed(run, step, event, now);
     case 'outcome':
       return onOutcome(run, step, event, now);
+    case 'hook-outcome':
+      return onHookOutcome(run, step, event, now);
     case 'acknowledged':
       return onAcknowledged(run, step, event.check, now);
     case 'overridden':
@@ -299,3 +309,10 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
       return onLock(run, step, event.lock, now);
   }
 };
+
+/**
+ * Applies an event to a run, and returns its next state and the effects to perform. A step starts only from
+ * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
+ */
+export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
+  puttingBackFirst(run, event, applyEvent(run, event, now), now);

@@ -9,9 +9,8 @@ import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { allPass } from '../checks/result.ts';
-import { isOnlyRetryLeft, withMissedRestart } from '../outages/missed-restart.ts';
+import { isOnlyRetryLeft, wasOnlyDrained, withMissedRestart } from '../outages/missed-restart.ts';
 import { withoutOutagesOfStep } from '../outages/run-outages.ts';
-import type { Refusal } from '../steps/action.ts';
 import { hostsToVerify } from '../steps/reads.ts';
 import {
   commandOf,
@@ -21,9 +20,9 @@ import {
   stableTime,
   trafficOf,
 } from '../steps/step.ts';
-import type { StepOutcome } from './parallel-outcome.ts';
+import { didNotRun, type StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
-import { checkWithEarlierReadings, markStepVerified } from './run-steps.ts';
+import { checkWithEarlierReadings, enterStep, markStepVerified } from './run-steps.ts';
 import {
   allSteps,
   currentStep,
@@ -69,6 +68,13 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
   return errorOf(outcome) || `It refused with exit code ${outcome.code}.`;
 };
 
+/** A stop ends the drain of each host that it may have reached. One that leaves weave alone puts the host back by itself. */
+function withoutEndedDrains(run: Run, step: Step, outcome: StepOutcome): Run {
+  if (commandOf(step)?.weave === undefined || didNotRun({ outcome })) return run;
+  const missedBy = 'missedBy' in outcome ? outcome.missedBy : [];
+  return { ...run, drained: run.drained.filter(({ on }) => missedBy.includes(on)) };
+}
+
 /**
  * Handles the outcome of the running command, and ends the run if the lock is lost. Outcomes of other attempts are
  * ignored.
@@ -76,7 +82,13 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
 export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
   if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
-  let update = applyOutcome(run, step, event.outcome, phase.since, now);
+  let update = applyOutcome(
+    withoutEndedDrains(run, step, event.outcome),
+    step,
+    event.outcome,
+    phase.since,
+    now,
+  );
   for (const later of event.batch ?? []) update = addBatchOutcome(update, later, phase.since, now);
   const [next] = update;
   return next.lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
@@ -112,19 +124,6 @@ const addBatchOutcome = (
   return [{ ...next, at: run.at }, withOneReading([...effects, ...laterEffects])];
 };
 
-/** Fails a step that has left weave alone. If other work is half done, it counts as sent, and its hosts are read. */
-function failRefused(
-  before: Run,
-  step: Step,
-  { why, leavesWork, waivable }: Refusal,
-  now: Millis,
-): RunUpdate {
-  if (!leavesWork) return markStepFailed(before, step, now, { why, waivable, changed: 'no' });
-  const sent = new Set(before.sent).add(step.id);
-  const [run, effects] = markStepFailed({ ...before, sent }, step, now, { why, waivable, changed: 'maybe' });
-  return withEffects(run, ...effects, { kind: 'inspect', hosts: hostsToVerify(step) });
-}
-
 /** Fails a step whose command changed nothing. If the fence did not find our lock record, the lock is lost as well. */
 const failUnchanged = (
   before: Run,
@@ -134,12 +133,6 @@ const failUnchanged = (
   now: Millis,
 ): RunUpdate => {
   const saved = withoutOutagesOfStep(before, step);
-  const outcomes =
-    'preparations' in outcome
-      ? outcome.preparations
-      : [{ on: receivingHosts(step, before.context)[0] ?? '', outcome }];
-  const refusal = commandOf(step)?.refusal?.(outcomes);
-  if (refusal) return failRefused({ ...before, saved }, step, refusal, now);
   const [run, effects] = markStepFailed({ ...before, saved }, step, now, { why, changed: 'no' });
   const isLockRecordGone = fenceRefusal(outcome) === 'record';
   if (!isLockRecordGone || run.lock.kind === 'lost') return [run, effects];
@@ -328,6 +321,8 @@ export const recheckUncertain = (
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
   if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context))
     return checkWithEarlierReadings(run, step, phase.since);
+  if (run.lock.kind === 'held' && wasOnlyDrained(run, step, context))
+    return enterStep({ ...run, sent: new Set([...run.sent].filter((id) => id !== step.id)) }, context.now);
   const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];

@@ -203,16 +203,17 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
       return { ...stamp, ...withFinalTitle(withDetails(effect.entry, run), run, entryContext) };
     // A command is logged as an intent before it is sent. Its outcome gets an entry of its own.
     case 'run': {
-      const { step, attempt, on, command, confirmed } = effect;
+      const { step, attempt, on, command, confirmed, hook } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
       const sentStep = allSteps(run).find(({ id }) => id === step);
-      const undo = sentStep && stepUndo(sentStep, run.context);
+      const undo = sentStep && !hook ? stepUndo(sentStep, run.context) : undefined;
       return {
         kind: 'intent',
         ...stamp,
         step,
         attempt,
         on,
+        hook: hook?.name,
         says: command.says,
         command: commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
         confirmed,

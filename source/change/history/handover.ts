@@ -6,7 +6,7 @@ import { formatStepHosts } from '../describe/effects.ts';
 import { renderForRun, withFullNames } from '../describe/titles.ts';
 import { mayHaveRunInJob } from '../engine/job.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
-import { allSteps } from '../engine/run-update.ts';
+import { allSteps, runsOwnCommand } from '../engine/run-update.ts';
 import { buildTasks, hostCount, stepsTitle } from '../engine/tasks.ts';
 import { debtorsOf } from '../hooks/debt.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
@@ -22,7 +22,7 @@ type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
   if (phase?.phase === 'skipped' && phase.isLeftOut && run.sent.has(step.id)) return 'mayHaveRun';
   if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
-  if (phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)) return 'mayHaveRun';
+  if (runsOwnCommand(phase) || run.sent.has(step.id) || run.doneByHand.has(step.id)) return 'mayHaveRun';
   return mayHaveRunInJob(run, step) ? 'mayHaveRun' : 'notDone';
 };
 

@@ -72,6 +72,8 @@ const entryResult = (
     case 'uncertain':
       return { text: `result unknown: ${reader.text(entry, 'why')}`, fine: false };
     case 'intent':
+      if (entry.hook === 'before-stop') return { text: 'drain begun, weave not stopped', fine: false };
+      if (entry.hook !== undefined) return { text: 'called off after the drain', fine: false };
       return { text: 'started, result unknown', fine: false };
     // The operator said that they have done a manual step.
     case 'said':

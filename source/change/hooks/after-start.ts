@@ -8,22 +8,15 @@ import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
-import type { SavedState } from '../saved-state.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
-import {
-  hostAddresses,
-  requireHost,
-  type Step,
-  startsWeave,
-  step,
-  stepHosts,
-  waitUpTo,
-} from '../steps/step.ts';
+import { hostAddresses, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
+import { type ChangeScope, finishesAlone, startOf, type Turn, turnHosts } from '../steps/turn.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 import { whyUnfit } from './checks.ts';
 import { savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
 import { describeFailure } from './failure.ts';
-import { canRun, findHook, type HookedChange, hooksOn, plannedHosts } from './state.ts';
+import { canRun, findHook, hooksOn, occasionOf, plannedHosts } from './state.ts';
 
 const nothingIsOwed = (ids: readonly HostAddress[]): Check =>
   checkOn(
@@ -53,14 +46,18 @@ const failureOn =
     return msg`${joinMessages(failures.slice(0, 3))} Until it passes, the host may be out of service, and no other peer is touched.`;
   };
 
-function afterStartStep(
-  start: Step,
-  hosts: readonly HostConfig[],
-  saved: SavedState,
-  change: HookedChange,
-): Step {
+export const hostsWithAfterStart = (turn: Turn, { hosts, saved }: ChangeScope): readonly HostConfig[] => {
+  const ids = turnHosts(turn).filter((id) => plannedHosts(saved, 'after-start').includes(id));
+  return hosts.filter(({ address }) => ids.includes(address));
+};
+
+/** Returns the step that puts the hosts of a turn back into service, in the group of their start. */
+export function afterStartStep(turn: Turn, change: ChangeScope): Step | undefined {
+  const [start, hosts] = [startOf(turn), hostsWithAfterStart(turn, change)];
+  if (start === undefined || hosts.length === 0) return undefined;
+  const { saved } = change;
   const ids = hostAddresses(hosts);
-  const occasion = { ...change, turn: stepHosts(start) };
+  const occasion = occasionOf(turn, change);
   const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
   const hasFailed = (id: HostAddress, context: CheckContext) => Boolean(hooksOn(context, id)?.debt?.failure);
   // Whoever tries again has been told of a unit that is down.
@@ -69,7 +66,7 @@ function afterStartStep(
       awaitsUnits: restoresUnits(saved, host.address) && !hasFailed(host.address, context),
     });
   const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
-  const { on, group, undo } = start;
+  const { on, group } = start;
   return step({
     id: `hook-after-${start.id}`,
     title: titleFor(ids),
@@ -77,7 +74,7 @@ function afterStartStep(
     why: `It puts the host back into service, and may take up to ${TIME_LIMIT}.`,
     on,
     group,
-    undo,
+    undo: finishesAlone(turn) ? start.undo : nothingToUndo('it only puts the host into service'),
     isAfterStart: true,
     abandon: { rollsBack: start.abandon?.rollsBack },
     autoSkipReason: start.autoSkipReason,
@@ -104,42 +101,5 @@ function afterStartStep(
     postconditions: [nothingIsOwed(ids)],
     wait: waitUpTo(20_000, { failFastReason: failureOn(ids) }),
     saveState: (context) => savePayments(context, ids),
-  });
-}
-
-/** Returns the step that after-start follows. Of several stopped peers, all start first, so that no hook delays one. */
-function lastBeforeHook(steps: readonly Step[], start: Step): Step {
-  const last = (start.isTestedAtEnd && steps.findLast(startsWeave)) || start;
-  const next = steps[steps.indexOf(last) + 1];
-  return next?.isRestore ? next : last;
-}
-
-/** Adds after-start behind each start of weave and its restore, in one group with them. */
-export function withAfterStartSteps(
-  steps: readonly Step[],
-  saved: SavedState,
-  change: HookedChange,
-): readonly Step[] {
-  const planned = plannedHosts(saved, 'after-start');
-  const additions = steps.filter(startsWeave).flatMap((start) => {
-    const hosts = change.hosts.filter(
-      ({ address }) => planned.includes(address) && stepHosts(start).includes(address),
-    );
-    if (hosts.length === 0) return [];
-    const group = start.group ?? {
-      id: start.id,
-      title: () => start.title,
-      label: () => start.label ?? start.title,
-    };
-    return {
-      start,
-      behind: lastBeforeHook(steps, start),
-      hook: afterStartStep({ ...start, group }, hosts, saved, change),
-    };
-  });
-  return steps.flatMap((given) => {
-    const own = additions.find(({ start, behind }) => given === start || given === behind);
-    const hooks = additions.filter(({ behind }) => given === behind).map(({ hook }) => hook);
-    return own ? [{ ...given, group: own.hook.group }, ...hooks] : given;
   });
 }

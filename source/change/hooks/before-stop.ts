@@ -11,20 +11,36 @@ import {
   withHooksAround,
 } from '../../remote/hooks.ts';
 import type { CheckContext } from '../checks/check.ts';
-import type { SavedState } from '../saved-state.ts';
-import { type CommandAction, type HostOutcome, type Refusal, withShownCommands } from '../steps/action.ts';
-import { alsoSaving, commandOf, receivingHosts, requireHost, type Step, stepHosts } from '../steps/step.ts';
+import { defineState, listField } from '../saved-state.ts';
+import {
+  type CommandAction,
+  type Drain,
+  type HookFailure,
+  type HostOutcome,
+  withShownCommands,
+} from '../steps/action.ts';
+import {
+  alsoChecking,
+  alsoSaving,
+  commandOf,
+  isAlreadyDone,
+  receivingHosts,
+  requireHost,
+  type Step,
+  savingBefore,
+} from '../steps/step.ts';
+import { type ChangeScope, isMaintenance, type Turn, takesPeerOut, turnHosts } from '../steps/turn.ts';
 import { canDrain } from './checks.ts';
 import { saveDebts, savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
 import { describeFailure } from './failure.ts';
-import { activeHosts, awaitedHook, findHook, type HookedChange, hooksOn, mayRunWeave } from './state.ts';
+import { activeHosts, awaitedHook, awaitsStop, findHook, hooksOn, mayRunWeave, occasionOf } from './state.ts';
+import { warnOfUnplannedHooks } from './warnings.ts';
 
-// before-stop is the first part of the command that stops weave, so a host needs no console between the two. Where
-// something must happen in between, such as the drain of other hosts, it is the step's preparation instead.
+// The drain of a turn, and the debt that its stop leaves. `engine/drain.ts` sends the drain, and takes it back.
 
-const hostsWith = (saved: SavedState, step: Step, name: HookName): readonly HostAddress[] =>
-  activeHosts(saved, name).filter((id) => stepHosts(step).includes(id));
+const hostsWith = (name: HookName, turn: Turn, { saved }: ChangeScope): readonly HostAddress[] =>
+  activeHosts(saved, name).filter((id) => turnHosts(turn).includes(id));
 
 function confirmedHooks(context: CheckContext, id: HostAddress): ConfirmedHooks {
   const digestOf = (name: HookName) =>
@@ -35,13 +51,7 @@ function confirmedHooks(context: CheckContext, id: HostAddress): ConfirmedHooks 
   };
 }
 
-/** Whether this change has drained a host, and has yet to stop its weave. */
-export function awaitsStop(context: CheckContext, id: HostAddress, change: string): boolean {
-  const drain = hooksOn(context, id)?.drain;
-  return drain?.change === change && drain.stoppedAt === null;
-}
-
-function refusalByHook(outcomes: readonly HostOutcome[]): Refusal | null {
+function findFailure(outcomes: readonly HostOutcome[]): HookFailure | null {
   const runs = outcomes.flatMap(({ on, outcome }) =>
     outcome.kind === 'exited' ? parseHookRuns(outcome.stdout.split('\n')).map((run) => ({ on, ...run })) : [],
   );
@@ -52,90 +62,105 @@ function refusalByHook(outcomes: readonly HostOutcome[]): Refusal | null {
   const describe = (some: typeof runs) => some.slice(0, 2).map((run) => describeFailure(run.on, run));
   const hostsOf = (some: typeof runs) => listHosts(some.map(({ on }) => on));
   const paid = select('after-start', true);
-  const sentences: Message[] = [...describe(failed), 'Weave and its unit are as they were.'];
+  const sentences: Message[] = [...describe(failed), 'Weave was not stopped.'];
   if (paid.length > 0) sentences.push(msg`The hook after-start has put ${hostsOf(paid)} back.`);
   if (unpaid.length > 0)
     sentences.push(...describe(unpaid), msg`So ${hostsOf(unpaid)} may be out of service.`);
   return {
     why: joinMessages(sentences),
-    leavesWork: unpaid.length > 0,
+    leavesDebt: unpaid.length > 0,
     waivable: failed.map(({ on }) => awaitedHook(on, 'before-stop', true)),
   };
 }
 
-/** Makes a step show before-stop where `isShown`, and explain its failure. */
-export function announcingDrain(
-  step: Step,
-  saved: SavedState,
-  change: HookedChange,
-  isShown: (context: CheckContext, id: HostAddress) => boolean = () => true,
-): Step {
-  const action = commandOf(step);
-  const ids = hostsWith(saved, step, 'before-stop');
-  if (action === undefined || ids.length === 0) return step;
-  const shown = withShownCommands(action, step.on, ({ on, command: { says, does } }, context) => {
+const drainOf = (step: Step, turn: Turn, change: ChangeScope): Drain => ({
+  commands: (context) =>
+    receivingHosts(step, context).flatMap((on) => {
+      const hooks = confirmedHooks(context, on);
+      if (hooks.beforeStop === undefined) return [];
+      const given = [requireHost(change.hosts, on), occasionOf(turn, change), hooks] as const;
+      return { on, command: drainCommand(...given), putBack: putBackCommand(...given) };
+    }),
+  holds: (context, id) => awaitsStop(context, id, change.id),
+  failure: findFailure,
+  saveBefore: (context) => saveDebts(context.saved, hostsWith('after-start', turn, change)),
+});
+
+/** Returns the action with before-stop in front of its commands, as a person would paste them. */
+function showingDrain(action: CommandAction, step: Step, turn: Turn, change: ChangeScope): CommandAction {
+  const { disable } = turn;
+  return withShownCommands(action, step.on, ({ on, command: { says, does } }, context) => {
     const { beforeStop, afterStart } = confirmedHooks(context, on);
-    if (beforeStop === undefined || !isShown(context, on)) return {};
+    const isShownEarlier = disable && disable.id !== step.id && !isAlreadyDone(disable, context);
+    if (beforeStop === undefined || isShownEarlier || awaitsStop(context, on, change.id)) return {};
     const sequel = afterStart === undefined ? '' : ', and after-start runs';
     const note = `If before-stop fails or takes over ${TIME_LIMIT}, weave is left alone${sequel}.`;
-    return {
-      says: [
-        hookLine({ address: on }, 'before-stop', { ...change, turn: stepHosts(step) }),
-        ...(says ? [says] : []),
-      ].join(' && '),
-      does: does ? msg`${does} ${note}` : note,
-    };
+    const hook = hookLine({ address: on }, 'before-stop', occasionOf(turn, change));
+    return { says: says ? `${hook} && ${says}` : hook, does: does ? msg`${does} ${note}` : note };
   });
+}
+
+/** Gives the stop of a turn its drain. The step that disables the unit gets it, too, since a failed hook must find that untouched. */
+export function drainedFirst(given: Step, turn: Turn, change: ChangeScope): Step {
+  const action = commandOf(given);
+  if (action === undefined || !takesPeerOut(turn)) return given;
+  const ids = hostsWith('before-stop', turn, change);
+  const step = alsoChecking(given, given.id === turn.stop?.id ? [warnOfUnplannedHooks(turnHosts(turn))] : []);
+  if (ids.length === 0) return step;
   return {
-    ...step,
-    preconditions: [...step.preconditions, canDrain(ids)],
+    ...alsoChecking(step, [canDrain(ids)]),
     action: {
-      ...shown,
+      ...showingDrain(action, step, turn, change),
+      drain: drainOf(step, turn, change),
       unchanged: [...(action.unchanged ?? []), EXIT_NOT_DRAINED],
       alsoConfirmed: (context) => ids.map((id) => confirmedHooks(context, id)),
-      refusal: refusalByHook,
-      whileRunning: (context) =>
-        ids.some((id) => confirmedHooks(context, id).beforeStop && isShown(context, id))
-          ? `The hook before-stop runs first. Each hook may take up to ${TIME_LIMIT}.`
-          : null,
     },
   };
 }
 
-/** Makes a step send its commands only once before-stop has passed on all of its hosts. */
-export function drainingAhead(step: Step, saved: SavedState, change: HookedChange): Step {
-  const action = commandOf(step);
-  if (action === undefined || hostsWith(saved, step, 'before-stop').length === 0) return step;
-  const preparations: CommandAction['preparations'] = (context) => {
-    const turn = receivingHosts(step, context);
-    return turn.flatMap((on) => {
-      const hooks = confirmedHooks(context, on);
-      if (hooks.beforeStop === undefined) return [];
-      const given = [requireHost(change.hosts, on), { ...change, turn }, hooks] as const;
-      return { on, command: drainCommand(...given), cancel: putBackCommand(...given) };
-    });
-  };
-  return { ...step, action: { ...action, preparations } };
+/** The host of the last maintenance, and the checksum of the after-start that a person has confirmed with its stop. */
+const maintenanceState = defineState({ confirmed: listField('hook-confirmed') });
+
+/** Whether a host owes that very after-start, and has not tried it yet. */
+export function wasConfirmedWithStop(context: CheckContext, id: HostAddress): boolean {
+  const [host, digest] = maintenanceState.read(context.saved).confirmed ?? [];
+  const isSame = host === id && digest !== undefined && digest === confirmedHooks(context, id).afterStart;
+  return isSame && hooksOn(context, id)?.debt?.failure === null;
 }
 
-/** Makes the command of a step leave after-start owed. With `drains`, it runs before-stop unless that has just passed. */
-export function wrappedInHooks(step: Step, saved: SavedState, change: HookedChange, drains: boolean): Step {
+/** Makes the stop of a maintenance announce after-start, so that its confirmation covers that hook. */
+function confirmingAfterStart(stop: Step, id: HostAddress): Step {
+  const action = commandOf(stop);
+  if (action === undefined) return stop;
+  const note = 'Once weave, its units and its names are back, after-start runs without another question.';
+  const shown = withShownCommands(action, id, ({ command: { does } }) => ({
+    does: does ? msg`${does} ${note}` : note,
+  }));
+  const alsoConfirmed = (context: CheckContext) => confirmedHooks(context, id);
+  return savingBefore({ ...stop, action: { ...shown, alsoConfirmed } }, (context) =>
+    maintenanceState.write({ confirmed: [id, confirmedHooks(context, id).afterStart ?? ''] }),
+  );
+}
+
+/** Makes the stop or the start of a turn leave after-start owed. The host refuses a stop whose drain doesn't hold. */
+export function owingAfterStart(step: Step, turn: Turn, change: ChangeScope): Step {
   const action = commandOf(step);
-  const debtors = hostsWith(saved, step, 'after-start');
-  const ids = [...debtors, ...(drains ? hostsWith(saved, step, 'before-stop') : [])];
+  const isStop = step.id === turn.stop?.id;
+  const needsDrain = isStop && takesPeerOut(turn);
+  const debtors = hostsWith('after-start', turn, change);
+  const ids = [...debtors, ...(needsDrain ? hostsWith('before-stop', turn, change) : [])];
   if (action === undefined || ids.length === 0) return step;
   const fate = action.weave === 'resets' ? 'leaves' : 'stays';
   const saveOnHost: CommandAction['saveOnHost'] = (sent, context) => {
     const inner = action.saveOnHost?.(sent, context) ?? sent.command;
     if (!ids.includes(sent.on)) return inner;
-    const hooks = { ...confirmedHooks(context, sent.on), ...(!drains && { beforeStop: undefined }) };
-    const occasion = { ...change, turn: stepHosts(step) };
-    return withHooksAround(requireHost(change.hosts, sent.on), occasion, hooks, fate, inner);
+    const hooks = { ...confirmedHooks(context, sent.on), ...(!needsDrain && { beforeStop: undefined }) };
+    return withHooksAround(requireHost(change.hosts, sent.on), occasionOf(turn, change), hooks, fate, inner);
   };
-  const saveBefore = (context: CheckContext) => ({
-    ...action.saveBefore?.(context),
-    ...saveDebts(context.saved, debtors),
-  });
-  const wrapped = { ...step, action: { ...action, saveOnHost, saveBefore } };
-  return fate === 'leaves' ? alsoSaving(wrapped, (context) => savePayments(context, debtors)) : wrapped;
+  const owing = savingBefore({ ...step, action: { ...action, saveOnHost } }, ({ saved }) =>
+    saveDebts(saved, debtors),
+  );
+  if (fate === 'leaves') return alsoSaving(owing, (context) => savePayments(context, debtors));
+  const [debtor] = debtors;
+  return debtor && isStop && isMaintenance(turn) ? confirmingAfterStart(owing, debtor) : owing;
 }

@@ -9,7 +9,7 @@ import { block, inconclusive, pass, withCommands } from '../checks/result.ts';
 import { debtAdvice } from './debt-advice.ts';
 import { describeFlaws } from './describe.ts';
 import { describeFailure } from './failure.ts';
-import { awaitedHook, findHook, hooksOn, mayRunWeave } from './state.ts';
+import { awaitedHook, awaitsStop, findHook, hooksOn, mayRunWeave } from './state.ts';
 
 /** Returns the result that blocks because a planned hook can't run; null if it can. */
 export function whyUnfit(context: CheckContext, id: HostAddress, name: HookName) {
@@ -44,7 +44,8 @@ export const hostsAreReady = (ids: readonly HostAddress[], occasion: Occasion): 
     'hook-ready',
     'The hook ready passes on every running peer that has one',
     (context) => {
-      const running = ids.filter((id) => mayRunWeave(context, id));
+      // A host that was drained for this stop need not be ready.
+      const running = ids.filter((id) => mayRunWeave(context, id) && !awaitsStop(context, id, occasion.id));
       const issue = checkFactsOfEach(context, running, ({ ready }, id) => {
         const unfit = whyUnfit(context, id, 'ready');
         const awaited = awaitedHook(id, 'ready', unfit?.level === 'block');

@@ -6,7 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { HOOK_TIME } from '../../remote/hooks.ts';
 import { quote } from '../../remote/quote.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { type Step, startsWeave, stepHosts } from '../steps/step.ts';
+import { hostsOfTurns, startOf, type Turn } from '../steps/turn.ts';
 import { canRun, mayRunWeave, plannedHosts } from './state.ts';
 
 export const TIME_LIMIT = formatDuration(HOOK_TIME);
@@ -68,8 +68,8 @@ export function describeFlaws(id: HostAddress, { name, flaws }: Pick<Hook, 'name
 }
 
 /** Lists the hooks that a plan runs if all goes well: `ready on h1 h2; before-stop, after-start on h2`. Null if none. */
-export function listPlannedHooks(steps: readonly Step[], context: CheckContext): Message | null {
-  const started = steps.filter(startsWeave).flatMap(stepHosts);
+export function listPlannedHooks(turns: readonly Turn[], context: CheckContext): Message | null {
+  const started = hostsOfTurns(turns, startOf);
   const isDue: Record<HookName, (id: HostAddress) => boolean> = {
     ready: () => true,
     'before-stop': (id) => mayRunWeave(context, id),

@@ -1,17 +1,15 @@
 import { knownValue } from '../../host/facts/known.ts';
 import { HOOK_NAMES, type Hook, type HookFacts, type HookName } from '../../host/hooks.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
 import { isWaived } from '../applications/decisions.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import type { AwaitedApplication } from '../checks/result.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { type ChangeScope, type Turn, turnHosts } from '../steps/turn.ts';
 
 // Which hooks a change runs. Its pre-check settles that, so that none runs which the plan has not named.
-
-/** The change that hooks run for. */
-export type HookedChange = Omit<Occasion, 'turn'> & { readonly hosts: readonly HostConfig[] };
 
 /** For each hook, the hosts on which it runs. */
 export type HookHosts = Readonly<Record<HookName, readonly HostAddress[]>>;
@@ -69,3 +67,16 @@ export const awaitedHook = (host: HostAddress, name: HookName, hasFailed: boolea
 /** Returns the planned hosts of a hook, except where a person has gone on without it. */
 export const activeHosts = (saved: SavedState, name: HookName): readonly HostAddress[] =>
   plannedHosts(saved, name).filter((id) => !isWaived(saved, id, awaitedName(name)));
+
+/** Whether this change has drained a host, and has yet to stop its weave. */
+export function awaitsStop(context: CheckContext, id: HostAddress, change: string): boolean {
+  const drain = hooksOn(context, id)?.drain;
+  return drain?.change === change && drain.stoppedAt === null;
+}
+
+/** Returns what the hooks of a turn are told. */
+export const occasionOf = (turn: Turn, { kind, id }: ChangeScope): Occasion => ({
+  kind,
+  id,
+  turn: turnHosts(turn),
+});

@@ -9,7 +9,6 @@ import type { CheckContext } from '../checks/check.ts';
 import { outagesOf } from '../describe/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { endOfDrain } from '../hooks/outage.ts';
 import { plannedHosts } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';
 import { restOfJob } from '../steps/job.ts';
@@ -32,18 +31,8 @@ import {
 const withLatestState = ({ saved }: Run, context: CheckContext): CheckContext =>
   context.saved === saved ? context : { ...context, saved };
 
-/** Returns an outage without the time that before-stop took. */
-function withoutDrain(run: Run, context: CheckContext, outage: HostOutage): HostOutage {
-  const { host, open, since } = outage;
-  const stop = open && allSteps(run).find(({ id }) => id === open.step);
-  const stoppedAt = stop && endOfDrain(context, host, stepHosts(stop), run.id);
-  return stoppedAt && since !== null && stoppedAt > since ? { ...outage, since: stoppedAt } : outage;
-}
-
 const settledOutages = (run: Run, context: CheckContext | null): readonly HostOutage[] =>
-  savedOutages(run.saved).map((outage) =>
-    context ? settleOutage(context, withoutDrain(run, context, outage), run.id) : outage,
-  );
+  savedOutages(run.saved).map((outage) => (context ? settleOutage(context, outage, run.id) : outage));
 
 /** Returns the outages without those of a stop that has turned out to have run nowhere. */
 function realOutages(run: Run, given: CheckContext): readonly HostOutage[] {

@@ -226,7 +226,7 @@ const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => 
   return step({
     ...start,
     id: `start:${id}`,
-    // Unlike the usual start action, this one is followed by no traffic test: no link is certain before all hosts run.
+    // This is no turn: before the prime, no link is certain, and no host can go into service.
     action: { ...start.action, weave: undefined },
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: {

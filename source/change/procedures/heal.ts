@@ -144,30 +144,25 @@ function stopSideStep(peer: HostConfig, split: Split): Step {
   );
 }
 
-/** Returns the steps that delete weave's data on each peer of the side. */
-function wipeSideSteps(resetSide: readonly HostConfig[], split: Split): readonly Step[] {
+/** Returns the step that deletes weave's data on the peer at `index` of the side. */
+function wipeSideStep(peer: HostConfig, index: number, resetSide: readonly HostConfig[], split: Split): Step {
   const { kept, reset } = split;
   // After the first reset there is no way back, so that step also checks the rest of the side.
-  const restOfSideComesBack = combineChecks(
-    'side-comes-back',
-    msg`Weave on ${listHosts(reset)} will start, and join the kept side`,
-    [
-      ...resetSide.slice(1).flatMap((peer) => comesBackAfterWipe(rejoinPlan(peer, split))),
+  const restOfSideComesBack = () =>
+    combineChecks('side-comes-back', msg`Weave on ${listHosts(reset)} will start, and join the kept side`, [
+      ...resetSide.slice(1).flatMap((later) => comesBackAfterWipe(rejoinPlan(later, split))),
       warningsAs('pass', reachesRunningPeers(reset, kept)),
+    ]);
+  return wipeStep(peer, {
+    ...sideFields('wipe', 'Reset', peer),
+    preconditions: [
+      ...keptSideChecks(split),
+      sideStopped(reset.slice(index), split),
+      ...comesBackAfterWipe(rejoinPlan(peer, split)),
+      ...(index === 0 ? [restOfSideComesBack()] : []),
     ],
-  );
-  return resetSide.map((peer, index) =>
-    wipeStep(peer, {
-      ...sideFields('wipe', 'Reset', peer),
-      preconditions: [
-        ...keptSideChecks(split),
-        sideStopped(reset.slice(index), split),
-        ...comesBackAfterWipe(rejoinPlan(peer, split)),
-        ...(index === 0 ? [restOfSideComesBack] : []),
-      ],
-      postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
-    }),
-  );
+    postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
+  });
 }
 
 /** Returns the step that starts the peer at `index` of the side. Those before it have joined already. */
@@ -182,7 +177,6 @@ function rejoinStep(peer: HostConfig, index: number, split: Split): Step {
       oldDataGone(reset.slice(index), split),
       ...joinAfterWipeChecks(rejoinPlan(peer, split)),
     ],
-    isTestedAtEnd: true,
   });
 }
 
@@ -215,9 +209,13 @@ const buildChecklist = ({
       // On the kept side the step is optional. The text says what a skip means.
       ...keptSide.map((peer) => completePeerListStep(runId, peer, all, 'it only dials fewer peers')),
       confirmResetStep(split, saved),
-      ...resetSide.map((peer) => stopSideStep(peer, split)),
-      ...wipeSideSteps(resetSide, split),
-      ...resetSide.map((peer, index) => rejoinStep(peer, index, split)),
+      {
+        lockstep: resetSide.map((peer, index) => ({
+          stop: stopSideStep(peer, split),
+          work: [wipeSideStep(peer, index, resetSide, split)],
+          start: rejoinStep(peer, index, split),
+        })),
+      },
       finalCheck({
         preconditions: [
           combineChecks(

@@ -169,11 +169,13 @@ const buildChecklist = (
         }),
       }),
     ),
-    restart.step({
-      preconditions: [passwordReachesWeave(all, passwordToWrite)],
-      postconditions: resultChecks,
-      undo: undoByRollback,
-    }),
+    {
+      stop: restart.step({
+        preconditions: [passwordReachesWeave(all, passwordToWrite)],
+        postconditions: resultChecks,
+        undo: undoByRollback,
+      }),
+    },
     finalCheck({ preconditions: [...restart.finalChecks, ...resultChecks] }),
   ];
   const texts = password ? describeNewPassword(password, all) : describeRemoval(all);

@@ -46,7 +46,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           ...leave.saveState(context),
         }),
       }),
-      ...leave.steps(saved),
+      leave.turn(saved),
       ...unlistSteps(plan, saved),
       ...tidyUp(forgetSteps(plan, saved), [retireEnvironmentFileStep(plan)]),
       leave.finalStep(saved, [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()]),

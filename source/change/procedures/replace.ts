@@ -10,6 +10,7 @@ import { leaveCluster } from '../steps/leave.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { hostAddresses, preCheck, relyingOn } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
+import { mapTurn } from '../steps/turn.ts';
 import type { AddressChoice } from './params/cluster-address.ts';
 import { replaceParams } from './params/peer-name.ts';
 
@@ -59,7 +60,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       ...join.start(saved, {
         saveState: (context) => captureConnectTargets(context, oldHost, hostAddresses(remaining)),
       }),
-      ...relyingOn([oldHost, ...hostAddresses(newHosts)], leave.steps(saved)),
+      mapTurn(leave.turn(saved), (step) => relyingOn([oldHost, ...hostAddresses(newHosts)], step)),
       ...unlistSteps(afterJoin, saved),
       ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), [retireEnvironmentFileStep(plan)]),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),

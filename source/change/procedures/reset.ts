@@ -47,7 +47,7 @@ import {
 import { willReset, willStart, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import { changeState, hostState } from '../saved-state.ts';
+import { changeState, hostState, type SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import {
@@ -160,41 +160,41 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     why: 'Otherwise a reboot would bring it back once more.',
     preconditions: [inNoOtherCluster(resetTarget), lockHeldOn(id)],
   });
+  const stop = stopStep(restart, {
+    isUrgent: true,
+    staysStopped: !member,
+    why: 'It hands out no more addresses then. The other peers keep running.',
+    preconditions: [
+      ...[...othersAreSound, noAddressesOrphaned(resetTarget)].map((check) =>
+        allowingStop(resetTarget, check, 'pass'),
+      ),
+      managedBySystemd(id),
+      ...(member ? [...willStillStart(id), startsWithSameRange(id)] : []),
+      lockHeldOn(id),
+    ],
+  });
+  const wipe = (saved: SavedState) =>
+    wipeStep(target, {
+      preconditions: [
+        ...othersAreSound,
+        noAddressesOrphaned(resetTarget),
+        weaveStillStopped(target),
+        ...(member ? comesBackAfterWipe(restart) : [unitDisabled(id)]),
+      ],
+      confirmWord: changeState.read(saved).confirmWord ?? id,
+    });
+  const start = joinAfterWipeStep(restart, {
+    preconditions: [...othersAreSound, stillWiped(id), ...joinAfterWipeChecks(restart)],
+    title: msg`Start weave on ${hostRef(id)} to rejoin the cluster`,
+    label: msg`start ${hostRef(id)}`,
+    why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
+  });
   return {
     title: msg`Reset stale peer ${hostRef(id)}`,
     steps: (saved) => [
       resetPreCheck(target, resetTarget),
-      stopStep(restart, {
-        isUrgent: true,
-        staysStopped: !member,
-        why: 'It hands out no more addresses then. The other peers keep running.',
-        preconditions: [
-          ...[...othersAreSound, noAddressesOrphaned(resetTarget)].map((check) =>
-            allowingStop(resetTarget, check, 'pass'),
-          ),
-          managedBySystemd(id),
-          ...(member ? [...willStillStart(id), startsWithSameRange(id)] : []),
-          lockHeldOn(id),
-        ],
-      }),
-      ...(member ? [] : [disable]),
-      wipeStep(target, {
-        preconditions: [
-          ...othersAreSound,
-          noAddressesOrphaned(resetTarget),
-          weaveStillStopped(target),
-          ...(member ? comesBackAfterWipe(restart) : [unitDisabled(id)]),
-        ],
-        confirmWord: changeState.read(saved).confirmWord ?? id,
-      }),
-      member
-        ? joinAfterWipeStep(restart, {
-            preconditions: [...othersAreSound, stillWiped(id), ...joinAfterWipeChecks(restart)],
-            title: msg`Start weave on ${hostRef(id)} to rejoin the cluster`,
-            label: msg`start ${hostRef(id)}`,
-            why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
-          })
-        : retireEnvironmentFileStep(plan),
+      member ? { stop, work: [wipe(saved)], start } : { stop, work: [disable, wipe(saved)] },
+      ...(member ? [] : [retireEnvironmentFileStep(plan)]),
       ...otherHosts.map((peer) => removeTombstonesStep(peer, id)),
       finalCheck({ preconditions: member ? rejoinedChecks(resetTarget) : stayedOutChecks(resetTarget) }),
     ],

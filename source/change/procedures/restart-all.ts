@@ -15,7 +15,7 @@ export const restartAllPeers = defineProcedure({
   effect: 'restarts-all',
   params: { ...restartParams, usage: 'restart is for all peers.' },
   build: ({ members, params }) => {
-    const { preconditions, saveState, steps, finalChecks } = rollingRestart(members, params);
+    const { preconditions, saveState, turns, finalChecks } = rollingRestart(members, params);
     return {
       title: params.pauseForReboot ? 'Patch all hosts' : 'Restart all peers',
       isPatchDay: params.pauseForReboot,
@@ -27,7 +27,7 @@ export const restartAllPeers = defineProcedure({
           preconditions,
           saveState,
         }),
-        ...steps(saved),
+        ...turns(saved),
         finalCheck({ preconditions: finalChecks }),
       ],
     };

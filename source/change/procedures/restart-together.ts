@@ -35,7 +35,7 @@ export const restartAllTogether = defineProcedure({
         ],
         saveState: restart.saveState,
       }),
-      restart.step({ postconditions: [passwordInUse(all)] }),
+      { stop: restart.step({ postconditions: [passwordInUse(all)] }) },
       finalCheck({ preconditions: restart.finalChecks }),
     ];
     return {

@@ -31,7 +31,7 @@ import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/ser
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import { comeBackChecks, restartSteps } from '../steps/restart.ts';
+import { comeBackChecks, restartTurn } from '../steps/restart.ts';
 import { restartWarnings } from '../steps/rolling-restart.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
@@ -94,7 +94,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...captureVersions(context, [id]),
       }),
     }),
-    ...restartSteps(restart, saved, {
+    restartTurn(restart, saved, {
       preconditions: [
         ...absenceWarnings,
         unlessLockedOut(notPartitioned),

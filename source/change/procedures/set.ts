@@ -19,7 +19,7 @@ import { exceptPresentSettings } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
-import { bridgesHaveMtu, currentMtu, setMtuStep, withMtuRepair } from '../steps/mtu.ts';
+import { bridgesHaveMtu, currentMtu, mtuTurns, setMtuStep } from '../steps/mtu.ts';
 import { restartTogether } from '../steps/restart-together.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
 import {
@@ -30,6 +30,7 @@ import {
   whenToRollBack,
 } from '../steps/settings-rollback.ts';
 import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
+import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
 
 // `set` changes variables in the environment files of all peers. Its "rollout" is how the new values take effect: by
@@ -126,29 +127,29 @@ function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
   const what = summarize(input.params);
   const mustReboot = rollout === 'reboot';
   const rolling = rollingRestart(members, { pauseForReboot: mustReboot, mustReboot });
-  /** Extends one peer's restart steps: its files are written first, and the start verifies the new values. */
-  const withNewValues = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
+  /** Extends one peer's turn: its files are written first, and the start verifies the new values. */
+  const withNewValues = (peer: HostConfig, turn: Turn): Turn => {
     const id = peer.address;
-    const [stop] = steps;
+    const { stop } = turn;
     const group = stop?.group && {
       ...stop.group,
       title: () => msg`${what} on ${hostRef(id)} and restart it`,
       label: () => lowerFirst(what),
     };
     // The file waits for the same checks as the stop, so that it isn't left ahead of the running weave.
-    const files = writeSteps(input, peer, {
+    const edits = writeSteps(input, peer, {
       why: 'The peer keeps its addresses and its data.',
       group,
       preconditions: rolling.clusterIsHealthy,
     });
-    const restartSteps = steps.map((step): Step => {
+    const restart = mapTurn(turn, (step) => {
       const postconditions = [...step.postconditions];
       if (commandOf(step)?.weave === 'starts') postconditions.push(valuesInUse([id], values));
       return { ...step, group, optional: undefined, autoSkipReason: skipIfValuesInUse([id]), postconditions };
     });
-    return [...files, ...restartSteps];
+    return { ...restart, edits };
   };
-  return { ...rolling, steps: (saved: SavedState) => rolling.steps(saved, withNewValues) };
+  return { ...rolling, steps: (saved: SavedState) => rolling.turns(saved, withNewValues) };
 }
 
 /** Returns the checks and steps of a rollout in which all peers get their files, and then restart together. */
@@ -174,13 +175,10 @@ function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
     autoSkipReason: skipIfValuesInUse(all),
     postconditions: [valuesInUse(all, values)],
   });
-  const steps = (saved: SavedState): readonly Step[] => {
-    if (!mtu) return [...writeAll, restartAll];
-    return [
-      ...writeAll,
-      setMtuStep(members, mtu, { id: 'mtu', group: mtuGroup, undo: undoByRollback }),
-      ...withMtuRepair(restartAll, members, mtu, saved),
-    ];
+  const steps = (saved: SavedState): readonly ChecklistItem[] => {
+    if (!mtu) return [...writeAll, { stop: restartAll }];
+    const setMtu = setMtuStep(members, mtu, { id: 'mtu', group: mtuGroup, undo: undoByRollback });
+    return [...writeAll, ...mtuTurns(setMtu, restartAll, members, mtu, saved)];
   };
   return { ...together, steps };
 }

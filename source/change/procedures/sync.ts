@@ -155,10 +155,7 @@ const buildChecklist = (input: TargetedInput): Checklist => {
       const copies = copySteps(input, others);
       return [
         syncPreCheck(source, others, ids),
-        ...relyingOn(
-          [from],
-          copies.map((copy) => guardReturnedPeer(copy, saved)),
-        ),
+        ...copies.map((copy) => relyingOn([from], guardReturnedPeer(copy, saved))),
         ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
         ...[source, ...others].flatMap((host) => updateTargetsSteps(host, saved)),

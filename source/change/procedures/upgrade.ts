@@ -28,7 +28,6 @@ import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
-import { findJobPart } from '../checks/service/job.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { scriptWorks, willStartAnyVersion } from '../checks/service/start.ts';
 import {
@@ -59,8 +58,10 @@ import {
   strictHealthChecks,
 } from '../steps/restart.ts';
 import { finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
+import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
 import { nothingToUndo, undoByHand } from '../steps/undo.ts';
 import { describeSource, distributeReleaseSteps } from '../steps/upgrade-supply.ts';
+import { findJobPart } from '../turn/job-record.ts';
 import type { UpgradeTarget } from './params/upgrade.ts';
 import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 
@@ -79,7 +80,7 @@ const upgradeState = defineState({ wasTried: flagField('tried') });
  * The restart of one peer in an upgrade. With `isDown` the peer is out of service anyway, so its stop loses
  * nothing.
  */
-type Turn = Restart & { readonly isDown: boolean };
+type PeerUpgrade = Restart & { readonly isDown: boolean };
 
 /** Returns the checks that the peer has the target's script installed and runs its version. */
 const targetReleaseChecks = (id: HostAddress, target: TargetRelease): readonly Check[] => [
@@ -109,16 +110,16 @@ const targetStartChecks = (ids: readonly HostAddress[], target: TargetRelease): 
 ];
 
 /**
- * Returns the steps for one peer: stop, replace the script, start. They are one group, and so one job: the peer
+ * Returns the turn of one peer: stop, replace the script, start. They are one group, and so one job: the peer
  * doesn't wait for the console while it is down. The stop waits until the hosts `mustHaveRelease` have the script and
  * images.
  */
-const turnSteps = (
-  turn: Turn,
+const upgradeTurn = (
+  turn: PeerUpgrade,
   target: TargetRelease,
   mustHaveRelease: readonly HostAddress[],
   runId: string,
-): readonly Step[] => {
+): Turn => {
   const { peer, others, isDown } = turn;
   const id = peer.address;
   const isRollback = target.place === 'old';
@@ -167,14 +168,15 @@ const turnSteps = (
   const start = startAsSamePeerStep(turn);
   const what = msg`${isRollback ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
   const undoCommand = isRollback ? consoleCommand('upgrade') : consoleCommand('upgrade', '--back');
-  return [
-    {
+  const declared = {
+    stop: {
       ...stop,
       postconditions: stop.postconditions.map((condition) => unlessOnTargetRelease(id, target, condition)),
     },
-    swap,
-    { ...start, postconditions: [...start.postconditions, ...targetReleaseChecks(id, target)] },
-  ].map((turnStep) => ({
+    work: [swap],
+    start: { ...start, postconditions: [...start.postconditions, ...targetReleaseChecks(id, target)] },
+  };
+  return mapTurn(declared, (turnStep) => ({
     ...turnStep,
     group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
     undo: undoByHand(msg`${undoCommand}.`),
@@ -204,7 +206,7 @@ const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
   });
 
 /** Returns the turn of `peer`, at a time when only the peers `up` are expected to run. */
-function buildTurn(peer: HostConfig, all: readonly HostAddress[], up: readonly HostAddress[]): Turn {
+function buildTurn(peer: HostConfig, all: readonly HostAddress[], up: readonly HostAddress[]): PeerUpgrade {
   const rest = all.filter((id) => id !== peer.address);
   return {
     peer,
@@ -231,7 +233,7 @@ function peersInTurnOrder(
 
 /** Returns the pre-check of an upgrade. `up` are the peers that run when it begins. */
 function upgradePreCheck(
-  turns: readonly Turn[],
+  turns: readonly PeerUpgrade[],
   target: TargetRelease,
   all: readonly HostAddress[],
   up: readonly HostAddress[],
@@ -296,11 +298,11 @@ function buildChecklist(
   const hosts = [...suppliers, ...otherMembers];
 
   const hasTrial = turns.length > 1 && place === 'new';
-  const stepsOfTurn = (turn: Turn, index: number): readonly Step[] => {
-    if (index > 0) return turnSteps(turn, target, [turn.peer.address], runId);
+  const stepsOfTurn = (turn: PeerUpgrade, index: number): readonly ChecklistItem[] => {
+    if (index > 0) return [upgradeTurn(turn, target, [turn.peer.address], runId)];
     // The first peer stops only when all peers have the release.
-    const first = turnSteps(turn, target, toUpgrade, runId);
-    return hasTrial ? [...first, trialStep(turn.peer.address, target)] : first;
+    const first = upgradeTurn(turn, target, toUpgrade, runId);
+    return hasTrial ? [first, trialStep(turn.peer.address, target)] : [first];
   };
   const steps = [
     upgradePreCheck(turns, target, all, upAfter(0)),

@@ -17,16 +17,26 @@ export type HostCommand = { readonly on: HostAddress; readonly command: Command<
 /** How a command ended on one host. */
 export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
 
-/** A command that must succeed before a step's own is sent to any host. `cancel` takes it back if that doesn't follow. */
-export type Preparation = HostCommand & { readonly cancel: Command<'changes'> };
+/** The command that drains a host, and the one that takes that back. */
+export type DrainCommand = HostCommand & { readonly putBack: Command<'changes'> };
 
-/** Why a command has left weave alone. */
-export type Refusal = {
+/** Why the hooks of a drain, or of its end, have not passed. */
+export type HookFailure = {
   readonly why: Message;
-  /** Whether something else on a host is half done. */
-  readonly leavesWork: boolean;
+  /** Whether a host may be out of service. */
+  readonly leavesDebt: boolean;
   /** What a person may decide to go on without. */
   readonly waivable: readonly AwaitedApplication[];
+};
+
+/** What must pass on all hosts of a step before its command is sent to any. See `engine/drain.ts`. */
+export type Drain = {
+  readonly commands: (context: CheckContext) => readonly DrainCommand[];
+  /** Whether a host shows that it is drained, and waits for its stop. */
+  readonly holds: (context: CheckContext, host: HostAddress) => boolean;
+  /** Returns what the output of these commands says of failed hooks; null if nothing. */
+  readonly failure: (outcomes: readonly HostOutcome[]) => HookFailure | null;
+  readonly saveBefore?: (context: CheckContext) => SavedState;
 };
 
 /** The file that a command changes, which a person sees in place of the command. */
@@ -62,15 +72,11 @@ export type CommandAction = {
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
-  /** Explains such an exit code where the last line of output doesn't; otherwise null. */
-  readonly refusal?: (outcomes: readonly HostOutcome[]) => Refusal | null;
-  readonly preparations?: (context: CheckContext) => readonly Preparation[];
+  readonly drain?: Drain;
   /** Returns what must stay the same besides the command for a confirmation to hold, as data that JSON can hold. */
   readonly alsoConfirmed?: (context: CheckContext) => unknown;
-  /** A sentence that is shown once below the command, whatever its hosts. */
+  /** A sentence that is shown once above the command, whatever its hosts. */
   readonly proviso?: Message;
-  /** Says why the command may take long; null if it won't. */
-  readonly whileRunning?: (context: CheckContext) => string | null;
   /** Another way to do the work, if the command fails with a certain exit code. */
   readonly fallback?: {
     readonly code: number;

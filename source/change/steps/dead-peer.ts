@@ -20,7 +20,8 @@ import type { TargetedInput } from '../procedure.ts';
 import { removalState, type SavedState } from '../saved-state.ts';
 import { captureConnectTargets } from './peer-lists.ts';
 import { addTombstoneStep, allPeersKnown, captureDeadPeer, confirmDeadStep, rmpeerStep } from './rmpeer.ts';
-import { hostAddresses, type Step } from './step.ts';
+import { hostAddresses } from './step.ts';
+import type { ChecklistItem } from './turn.ts';
 import { disableUnitStep } from './unit.ts';
 
 /** Tells the operator when the steps that disable weave at boot may be skipped. */
@@ -68,14 +69,16 @@ export const reclaimDeadPeer = (
      * `laterNeeds` are preconditions of the caller's later steps. They are checked before rmpeer, which can't be
      * undone.
      */
-    steps: (saved: SavedState, laterNeeds: readonly Check[] = []): readonly Step[] => [
+    steps: (saved: SavedState, laterNeeds: readonly Check[] = []): readonly ChecklistItem[] => [
       confirmDeadStep(removal, saved),
-      disableUnitStep(target, {
-        why: 'Otherwise a reboot would bring it back, and it would take its old addresses.',
-        optional: whenToSkipDisabling,
-        // The step also counts as done if SSH can't reach the host.
-        orAway: true,
-      }),
+      {
+        disable: disableUnitStep(target, {
+          why: 'Otherwise a reboot would bring it back, and it would take its old addresses.',
+          optional: whenToSkipDisabling,
+          // The step also counts as done if SSH can't reach the host.
+          orAway: true,
+        }),
+      },
       ...others.map((peer) => addTombstoneStep(removal, peer)),
       rmpeerStep(removal, saved, [
         ...(isReinstalled ? [] : [allPeerListsEditable(remaining)]),

@@ -40,10 +40,11 @@ import { unitRuns } from '../checks/service/service.ts';
 import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { installWeave } from './install-weave.ts';
-import { configureNewHostSteps, type NewHost, newHostStarts, startNewHostSteps } from './new-host.ts';
+import { configureNewHostSteps, type NewHost, newHostStarts, newHostTurn } from './new-host.ts';
 import { entriesForJoining } from './peer-entries.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
 import { asBatch, hostAddresses, requireHost, type Step } from './step.ts';
+import type { Turn } from './turn.ts';
 
 // New hosts join a cluster by getting weave and a copy of one member's unit and environment files, and then starting.
 // PEERS has an "entry" for each host, which may differ from its SSH address.
@@ -270,19 +271,19 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
         checkOfHost(address, hostsReachable([address])),
         ...newHostStarts(joinerFor(join, address, saved), memberIds),
       ]).map((check) => warningsAs('pass', check)),
-    /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
+    /** Returns the turns that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
       saved: SavedState,
       extraFields: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
-    ): readonly Step[] =>
-      newIds.flatMap((id, index) => {
+    ): readonly Turn[] =>
+      newIds.map((id, index) => {
         const joiner = joinerFor(join, id, saved);
         const peersToLinkWith = [...memberIds, ...newIds.slice(0, index)];
         const preconditions = [...(extraFields.preconditions ?? [])];
         // Until weave is installed, the location of its script is only assumed. So check the copied unit again.
         const installsWeave = install.steps(saved).length > 0;
         if (installsWeave && !joiner.host.siteUnit) preconditions.push(dependencyCheck(join, joiner.host));
-        return startNewHostSteps(joiner, peersToLinkWith, { ...extraFields, preconditions });
+        return newHostTurn(joiner, peersToLinkWith, { ...extraFields, preconditions });
       }),
     /** Returns the steps that make the peers that stay connect to the new hosts. */
     connect: (saved: SavedState): readonly Step[] => {

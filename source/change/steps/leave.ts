@@ -22,7 +22,8 @@ import { willReset } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import { finalCheck, type Step, step, waitUpTo } from './step.ts';
+import { finalCheck, step, waitUpTo } from './step.ts';
+import type { Turn } from './turn.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
 
@@ -105,14 +106,14 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         ...captureConnectTargets(context, id, others),
       };
     },
-    /** Returns the steps that disable and reset weave there. */
-    steps: (saved: SavedState): readonly Step[] => [
-      disableUnitStep(peer, {
+    /** Returns the turn that disables and resets weave there. */
+    turn: (saved: SavedState): Turn => ({
+      disable: disableUnitStep(peer, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
         preconditions: [warnIfNoUnit(id), ...willReset(id).map(unlessReset)],
         ...asOneQuestion(saved),
       }),
-      step({
+      stop: step({
         id: 'reset',
         title: msg`Reset weave on ${hostRef(id)}`,
         label: msg`reset ${hostRef(id)}`,
@@ -140,7 +141,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         ...asOneQuestion(saved),
         undo: cannotUndo('To have the peer back, add it again.'),
       }),
-    ],
+    }),
     /** Returns the final check, with these conditions. */
     finalStep: (saved: SavedState, preconditions: readonly Check[]) =>
       lookingForNames(finalCheck({ preconditions }), saved, id, others),

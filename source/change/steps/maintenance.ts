@@ -9,6 +9,7 @@ import { captureBootId, hasRebooted, isRebooted, stoppedBeforeReboot } from '../
 import { savedDockerUpdateNotice } from '../checks/service/start.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
 import { commandOf, isAlreadyDone, type Step, step, waitUpTo } from './step.ts';
+import type { Turn } from './turn.ts';
 import { nothingToUndo } from './undo.ts';
 
 // The work that a person does on a host between the stop and the start of its weave.
@@ -73,9 +74,9 @@ function endingAtReboot(stop: Step, id: HostAddress): Step {
 }
 
 /** Puts the work on a host between its stop and its start. */
-export const maintenanceSteps = (stop: Step, work: Work, start: Step, saved: SavedState): readonly Step[] => [
+export const maintenanceTurn = (stop: Step, work: Work, start: Step, saved: SavedState): Turn => ({
   // A change that demands a reboot may demand another in its rollback, which the first must not prove.
-  work.mustReboot ? stop : endingAtReboot(stop, work.id),
-  workStep(work, start, saved),
+  stop: work.mustReboot ? stop : endingAtReboot(stop, work.id),
+  work: [workStep(work, start, saved)],
   start,
-];
+});

@@ -13,6 +13,7 @@ import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { parallelAction } from './action.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { hostAddresses, type Step, type StepFields, step } from './step.ts';
+import type { Turn } from './turn.ts';
 
 // Steps and checks for a change of the MTU, the largest packet size on the weave network. Weave takes the MTU from its
 // files only when it creates its bridge, and the bridge outlives a restart. So a step sets it on the existing bridges.
@@ -75,16 +76,17 @@ export const setMtuStep = (
 };
 
 /**
- * Returns the `restart` step that follows a `setMtuStep`, plus repair steps for hosts that still have another MTU.
+ * Returns the turn of a `setMtuStep` and its `restart`, plus a second one for hosts that still have another MTU.
  * This can happen because weave uses the old MTU for any bridge that it creates before the restart. The restart records
  * these hosts in the saved state. When the steps are rebuilt from `saved`, the hosts get the MTU and a restart again.
  */
-export const withMtuRepair = (
+export const mtuTurns = (
+  setMtu: Step,
   restart: Step,
   members: readonly HostConfig[],
   mtu: Mtu,
   saved: SavedState,
-): readonly Step[] => {
+): readonly Turn[] => {
   const state = defineState({ missed: listField(`other-mtu-after-${restart.id}`) });
   const all = hostAddresses(members);
   const restartAndFindMissed: Step = {
@@ -95,7 +97,8 @@ export const withMtuRepair = (
     }),
   };
   const missed = members.filter(({ address }) => state.read(saved).missed?.includes(address));
-  if (missed.length === 0) return [restartAndFindMissed];
+  const first = { edits: [setMtu], stop: restartAndFindMissed };
+  if (missed.length === 0) return [first];
   const names = listHosts(hostAddresses(missed));
   const shared = {
     why: msg`The bridge on ${names} got another MTU while this change was under way.`,
@@ -107,8 +110,10 @@ export const withMtuRepair = (
     undo: restart.undo,
   };
   return [
-    restartAndFindMissed,
-    setMtuStep(missed, mtu, { id: `${restart.id}-mtu`, ...shared }),
-    restartTogetherStep(missed, all, { id: `${restart.id}-again`, ...shared }),
+    first,
+    {
+      edits: [setMtuStep(missed, mtu, { id: `${restart.id}-mtu`, ...shared })],
+      stop: restartTogetherStep(missed, all, { id: `${restart.id}-again`, ...shared }),
+    },
   ];
 };

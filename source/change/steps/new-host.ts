@@ -18,6 +18,7 @@ import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from './files.
 import { primeStep } from './prime.ts';
 import { startWeaveFields } from './restart.ts';
 import { type Step, step } from './step.ts';
+import type { Turn } from './turn.ts';
 import { undoByHand } from './undo.ts';
 import { copyUnitSteps, installUnitStep } from './unit.ts';
 
@@ -99,14 +100,14 @@ function copiedBootTargets(context: CheckContext, { host, source }: NewHost): re
 }
 
 /**
- * Returns the steps that start weave on a new host, and wait until it is linked with the `peers` and knows who owns
+ * Returns the turn that starts weave on a new host, and waits until it is linked with the `peers` and knows who owns
  * which addresses. The given `preconditions` are added to those of the start step, and `overrides` replace its fields.
  */
-export const startNewHostSteps = (
+export const newHostTurn = (
   newHost: NewHost,
   peers: readonly HostAddress[],
   { preconditions = [], ...overrides }: Partial<Step>,
-): readonly Step[] => {
+): Turn => {
   const { host, isOneOfSeveral } = newHost;
   const id = host.address;
   const peersAndHost = [...peers, id];
@@ -117,8 +118,8 @@ export const startNewHostSteps = (
     isTurn: isOneOfSeveral || undefined,
   };
   const start = startWeaveFields(host, (context) => unitEnableNow(host, copiedBootTargets(context, newHost)));
-  return [
-    step({
+  return {
+    start: step({
       ...start,
       id: stepId(newHost, 'launch'),
       why: 'It joins the cluster. The other peers are not touched.',
@@ -146,7 +147,7 @@ export const startNewHostSteps = (
       ),
       ...overrides,
     }),
-    primeStep(host, peersAndHost, {
+    prime: primeStep(host, peersAndHost, {
       id: stepId(newHost, 'prime'),
       why: 'Not needed where the new peer knows the addresses already.',
       group,
@@ -155,5 +156,5 @@ export const startNewHostSteps = (
       // The cluster has divided its addresses already, so `weave prime` need not wait for a quorum.
       timeout: 60_000,
     }),
-  ];
+  };
 };

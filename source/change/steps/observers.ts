@@ -4,7 +4,7 @@ import { type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { check } from '../checks/check.ts';
 import { warn } from '../checks/result.ts';
-import type { Checklist } from '../procedure.ts';
+import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandOf, type Step } from './step.ts';
 
@@ -25,9 +25,9 @@ export const describeLeftOutObservers = (
 
 /** Adds a warning to a change that may cut the observers off. */
 export function warningOfObservers(
-  stepsOf: Checklist['steps'],
+  stepsOf: Procedure['steps'],
   observers: readonly HostAddress[],
-): Checklist['steps'] {
+): Procedure['steps'] {
   if (observers.length === 0) return stepsOf;
   const warning = check('observers', 'The change reaches every peer', () =>
     warn(msg`${leavesOut(observers)} A new password or port cuts them off until you give it to them, too.`),

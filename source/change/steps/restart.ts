@@ -44,11 +44,12 @@ import { scriptWorks, startFailureReason, willStillStart } from '../checks/servi
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { maintenanceSteps } from './maintenance.ts';
+import { maintenanceTurn } from './maintenance.ts';
 import { type Step, type StepFields, step, WORK_STEP_ID, waitUpTo } from './step.ts';
+import { mapTurn, type Turn } from './turn.ts';
 import { nothingToUndo, undoByHand } from './undo.ts';
 
-// The steps that restart weave on one peer: stop it, optionally wait for a reboot, and start it again. `restartSteps`
+// The steps that restart weave on one peer: stop it, optionally wait for a reboot, and start it again. `restartTurn`
 // puts them together. The single steps and their lists of checks are exported for other procedures, such as `reset`.
 
 /** The restart of one peer: its host, and the other peers that it must rejoin. */
@@ -152,10 +153,10 @@ export const restartGroup = (
 ): Step['group'] => ({ id: `turn:${id}`, title: () => title, label: () => label, isTurn });
 
 /**
- * Returns the steps that restart one peer. Stop and start are confirmed together, unless `pauseForReboot` puts
+ * Returns the turn that restarts one peer. Stop and start are confirmed together, unless `pauseForReboot` puts
  * manual work on the host between them. The given `preconditions` and other fields go to the stop step.
  */
-export const restartSteps = (
+export const restartTurn = (
   restart: Restart,
   saved: SavedState,
   {
@@ -163,7 +164,7 @@ export const restartSteps = (
     pauseForReboot,
     ...overrides
   }: StepFields<'preconditions'> & { readonly pauseForReboot: boolean },
-): readonly Step[] => {
+): Turn => {
   const { peer, others } = restart;
   const id = peer.address;
   const stop = stopStep(restart, {
@@ -182,15 +183,15 @@ export const restartSteps = (
   const start = startAsSamePeerStep(restart);
   if (pauseForReboot) {
     const work = { stepId: stepId(WORK_STEP_ID, restart), id, mustReboot: restart.mustReboot === true };
-    return maintenanceSteps(stop, work, start, saved);
+    return maintenanceTurn(stop, work, start, saved);
   }
   // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
-  if (hostState.read(saved, id).wasStopped) return [stop, start];
+  if (hostState.read(saved, id).wasStopped) return { stop, start };
   const shared = {
     group: restartGroup(restart),
     undo: nothingToUndo('the host starts weave again by itself'),
   };
-  return [stop, start].map((part) => ({ ...part, ...shared }));
+  return mapTurn({ stop, start }, (part) => ({ ...part, ...shared }));
 };
 
 /** Returns the step that starts a stopped peer and verifies that it has its former name and addresses. */

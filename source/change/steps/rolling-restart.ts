@@ -20,15 +20,15 @@ import {
   captureBeforeRestarts,
   comeBackChecks,
   type Restart,
-  restartSteps,
+  restartTurn,
   stopChecks,
   strictHealthChecks,
 } from './restart.ts';
-import type { Step } from './step.ts';
 import { hostAddresses } from './step.ts';
+import type { Turn } from './turn.ts';
 
 // The checks and steps for restarting all peers one at a time, so that the rest of the cluster keeps working. The
-// restart of one peer is called its "turn". The steps of a turn are in `restart.ts`.
+// turn of one peer is in `restart.ts`.
 
 /**
  * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, or may come back with
@@ -49,32 +49,31 @@ export const rollingRestart = (
   { pauseForReboot, mustReboot }: { readonly pauseForReboot: boolean } & Pick<Restart, 'mustReboot'>,
 ) => {
   const all = hostAddresses(members);
-  const turns = members.map(
+  const restarts = members.map(
     (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true, mustReboot }),
   );
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
-  const stepsOfTurn = (turn: Restart, saved: SavedState) => {
-    return restartSteps(turn, saved, {
-      optional: msg`${hostRef(turn.peer.address)} is not restarted`,
+  const turnOf = (restart: Restart, saved: SavedState) =>
+    restartTurn(restart, saved, {
+      optional: msg`${hostRef(restart.peer.address)} is not restarted`,
       preconditions: clusterIsHealthy,
       pauseForReboot,
     });
-  };
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [
       ...clusterIsHealthy,
       ...sameNetworkSettings(all),
       checkRule(passwordRule, all),
-      ...turns.map(({ peer, others }) => restartsWithSamePassword(peer.address, others)),
+      ...restarts.map(({ peer, others }) => restartsWithSamePassword(peer.address, others)),
       combineChecks(
         'come-back',
         'Every peer can be stopped, and comes back as it is',
-        turns.flatMap((turn) => [
-          ...stopChecks(turn),
+        restarts.flatMap((restart) => [
+          ...stopChecks(restart),
           // `password: false` omits the checks of the password and the port, which this list adds itself.
-          ...comeBackChecks(turn, { password: false }),
-          dialsPortOfOthers(turn.peer.address, turn.others),
+          ...comeBackChecks(restart, { password: false }),
+          dialsPortOfOthers(restart.peer.address, restart.others),
         ]),
       ),
       ...willStart(all),
@@ -85,18 +84,18 @@ export const rollingRestart = (
       ...(pauseForReboot ? [trafficOutlastsReboot(all)] : []),
       warnOfContainersAtRestart(all, { mayReboot: pauseForReboot }),
       // One peer stands for all, since only one is stopped at a time.
-      ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
+      ...restarts.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
     saveState: (context: CheckContext): SavedState => ({
       ...captureVersions(context, all),
-      ...captureBeforeRestarts(context, turns),
+      ...captureBeforeRestarts(context, restarts),
     }),
     /** The checks that must pass before each turn. */
     clusterIsHealthy,
-    /** Returns the steps between the pre-check and the final check. `extend` may add to the steps of each peer. */
-    steps: (saved: SavedState, extend = (_: HostConfig, steps: readonly Step[]) => steps): readonly Step[] =>
-      turns.flatMap((turn) => extend(turn.peer, stepsOfTurn(turn, saved))),
+    /** Returns the turns. `extend` may add to that of each peer. */
+    turns: (saved: SavedState, extend = (_: HostConfig, turn: Turn) => turn): readonly Turn[] =>
+      restarts.map((restart) => extend(restart.peer, turnOf(restart, saved))),
     /** The checks for the procedure's `finalCheck`. */
     finalChecks: [
       ...clusterIsHealthy,

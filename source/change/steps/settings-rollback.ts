@@ -11,9 +11,10 @@ import { startFailureReason } from '../checks/service/start.ts';
 import { captureStarts, wasStartedSince } from '../checks/service/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
-import { setMtuStep, withMtuRepair } from './mtu.ts';
+import { mtuTurns, setMtuStep } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { finalCheck, hostAddresses, type Step } from './step.ts';
+import type { ChecklistItem } from './turn.ts';
 import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
 // The rollback of `set` and `password`, for when weave doesn't work with the new settings. It restores each peer's
@@ -105,7 +106,7 @@ export const settingsRollbackSteps = (
   members: readonly HostConfig[],
   saved: SavedState,
   oldMtu?: Mtu,
-): readonly Step[] => {
+): readonly ChecklistItem[] => {
   const { restartedPeers = [], absentPeers = [] } = changeState.read(saved);
   const present = members.filter(({ address }) => !absentPeers.includes(address));
   const restarted = present.filter(({ address }) => restartedPeers.includes(address));
@@ -123,15 +124,13 @@ export const settingsRollbackSteps = (
     postconditions: [passwordInUse(hostAddresses(restarted))],
     ...shared,
   });
-  const steps = restoreSettingsSteps(runId, members, shared).map(savingRestartedPeer);
-  if (oldMtu === undefined) {
-    steps.push(restart);
-  } else {
-    steps.push(setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared }));
-    steps.push(...withMtuRepair(restart, present, oldMtu, saved));
-  }
+  const turns =
+    oldMtu === undefined
+      ? [{ stop: restart }]
+      : mtuTurns(setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared }), restart, present, oldMtu, saved);
   return [
-    ...steps,
+    ...restoreSettingsSteps(runId, members, shared).map(savingRestartedPeer),
+    ...turns,
     finalCheck({
       preconditions: [
         allPeersAnswer(all),

@@ -5,9 +5,8 @@ import type { Check, CheckContext, HostRead } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
-import type { Job } from '../checks/service/job.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { Action, HostCommand } from './action.ts';
+import type { Action, CommandAction, HostCommand } from './action.ts';
 import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
 // Defines `Step`, with the helpers that build and query steps. A change to the cluster, such as adding a peer, is a
@@ -43,6 +42,9 @@ type Wait = {
 
 /** The hosts that a change works with, and what must answer there: their `weave`, or only `ssh`. */
 export type Expected = { readonly hosts: readonly HostAddress[]; readonly answer: 'weave' | 'ssh' };
+
+/** The steps that a host runs as one job. `steps` has their ids: first is the stop of weave, or its start. */
+export type Job = { readonly change: string; readonly steps: readonly string[]; readonly start: string };
 
 /** Returns a wait of at most `timeout` ms. By default it ends as soon as the postconditions pass. */
 export const waitUpTo = (timeout: Millis, more?: Partial<Wait>): Wait => ({ timeout, stableFor: 0, ...more });
@@ -108,8 +110,6 @@ export type Step = {
   readonly rechecksAfterAnswer?: true;
   /** Set on a first step that ends an ongoing harm, and so comes before the first traffic test. */
   readonly isUrgent?: true;
-  /** Set if no traffic test follows this start of weave, because the final check tests several at once. */
-  readonly isTestedAtEnd?: true;
   /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */
   readonly needsWeave?: true;
   /** Set on the pre-check: the hosts that the change can do without. Those that are absent then are saved as such. */
@@ -131,7 +131,9 @@ export type Step = {
   readonly isRestore?: true;
   /** Set if the step runs the hook after-start. Like a restore, it has work only once weave was stopped or started. */
   readonly isAfterStart?: true;
-  /** The job that the step is a part of. `withJobs` sets it. */
+  /** Whether an earlier confirmation covers its first attempt, even one that another console has got. */
+  readonly confirmedEarlier?: (context: CheckContext) => boolean;
+  /** The job that the step is a part of. */
   readonly job?: Job;
   /** Set if the step stops a weave that is not to run again. That is no outage, and nobody is told to start it. */
   readonly staysStopped?: boolean;
@@ -265,15 +267,35 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
 
+/** Returns the step with `more` added to what it saves just before its command is sent, or before its drain. */
+export function savingBefore(step: Step, more: NonNullable<Step['saveState']>, part?: 'drain'): Step {
+  const action = commandOf(step);
+  if (action === undefined) return step;
+  const extend = <Sent extends Pick<CommandAction, 'saveBefore'>>(sent: Sent): Sent => ({
+    ...sent,
+    saveBefore: (context: CheckContext) => ({ ...sent.saveBefore?.(context), ...more(context) }),
+  });
+  if (part === undefined) return { ...step, action: extend(action) };
+  return action.drain ? { ...step, action: { ...action, drain: extend(action.drain) } } : step;
+}
+
+/** Returns the step with more preconditions. */
+export const alsoChecking = (step: Step, more: readonly Check[]): Step => ({
+  ...step,
+  preconditions: [...step.preconditions, ...more],
+});
+
 /** Returns the step with more to read for it. */
 export const alsoReading = (step: Step, more: readonly HostRead[]): Step => ({
   ...step,
   reads: [...(step.reads ?? []), ...more],
 });
 
-/** Returns the steps as ones that the change doesn't reach without these hosts. */
-export const relyingOn = (hosts: readonly HostAddress[], steps: readonly Step[]): readonly Step[] =>
-  steps.map((given) => ({ ...given, reliesOn: [...(given.reliesOn ?? []), ...hosts] }));
+/** Returns the step as one that the change doesn't reach without these hosts. */
+export const relyingOn = (hosts: readonly HostAddress[], given: Step): Step => ({
+  ...given,
+  reliesOn: [...(given.reliesOn ?? []), ...hosts],
+});
 
 /** Returns the steps, marked as one batch of this name. A batch runs on one peer first, then on all others at once. */
 export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>

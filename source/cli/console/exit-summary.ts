@@ -1,9 +1,11 @@
 import { endSentence } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { render, renderLines } from '../../base/text/render.ts';
+import { describeLeftDrain } from '../../change/describe/drain.ts';
 import { managedFilesAdvice } from '../../change/describe/record.ts';
 import { fullTitle, renderForRun, runNames } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
+import { runsOwnCommand } from '../../change/engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { buildTasks, currentTask, hostCount, taskPosition } from '../../change/engine/tasks.ts';
 import { summarizeProgress } from '../../change/history/handover.ts';
@@ -97,7 +99,7 @@ const describeInterruptedStep = (
 ): { readonly text: Message; readonly isUnknown?: boolean } => {
   const phase = run.phases[run.at];
   const unknown = (text: Message) => ({ text: msg`Result unknown: ${text}`, isUnknown: true });
-  if (phase?.phase === 'running')
+  if (runsOwnCommand(phase))
     return unknown(msg`its command may still run on ${step.on ? hostRef(step.on) : 'the host'}.`);
   if (phase?.phase === 'uncertain') return unknown(endSentence(phase.why));
   if (phase?.phase === 'failed') return { text: msg`Failed: ${endSentence(phase.why)}` };
@@ -185,7 +187,8 @@ function summarizeInterrupted(
   const interruption = step && describeInterruptedStep(run, step);
   const { done, notDone } = summarizeProgress(run);
   const progress = run.context && step?.wait.progress?.(run.context);
-  const stillRuns = progress?.stillRuns ?? null;
+  const stillRuns =
+    progress?.stillRuns ?? (runsOwnCommand(run.phases[run.at]) ? null : describeLeftDrain(run));
 
   const lines: OutputLine[] = [`${fullTitle(run)}: ${run.isGivenUp ? 'given up' : 'not finished'}.`];
   const add = (line: Message) => lines.push(renderForRun(run, line));

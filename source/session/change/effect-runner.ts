@@ -6,7 +6,7 @@ import { allSteps, currentStep, type RunUpdate } from '../../change/engine/run-u
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { transition } from '../../change/engine/transition.ts';
 import { changeEnding } from '../../change/history/outcome.ts';
-import { leavesTrafficAlone } from '../../change/steps/prove-traffic.ts';
+import { leavesTrafficAlone } from '../../change/turn/proof.ts';
 import type { LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
 import type { Progress } from '../../remote/command.ts';
@@ -122,7 +122,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     // The engine takes a step out of `run.sent` if the outcome proves that its command never ran. The lock records
     // still say that it may have, so correct them for whoever resumes.
     const neverRan = !run.sent.has(effect.step);
-    if (run.ended === null && neverRan) announcer.announceLater(effect.step, 'earlier');
+    const isIdle = run.ended === null && run.phases[run.at]?.phase !== 'running';
+    if (isIdle && neverRan) announcer.announceLater(effect.step, 'earlier');
   };
 
   const close = async (effect: EffectOf<'close'>): Promise<void> => {

@@ -1,13 +1,11 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Clock, Millis } from '../../base/time.ts';
-import { didNotRun, mergeOutcomes, outputWithHost } from '../../change/engine/parallel-outcome.ts';
-import type { EffectOf, EventOf } from '../../change/engine/run.ts';
-import type { HostCommand, HostOutcome } from '../../change/steps/action.ts';
-import { lastErrorLine } from '../../host/reasons.ts';
+import { mergeOutcomes, outputWithHost } from '../../change/engine/parallel-outcome.ts';
+import type { EffectOf, EventOf, RunEvent } from '../../change/engine/run.ts';
+import type { HostCommand } from '../../change/steps/action.ts';
 import { type Progress, succeeded } from '../../remote/command.ts';
 import { outcomeInJob } from '../../remote/job.ts';
 import type { ChangeLog } from './change-log.ts';
-import { type HostAccess, noneSent, sendCommands, unsent } from './send-commands.ts';
+import { type HostAccess, noneSent, sendCommands } from './send-commands.ts';
 import type { StepAnnouncer } from './step-announcer.ts';
 
 type SendStepParts = {
@@ -53,40 +51,28 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
   });
 };
 
-/** Sends commands that belong to the step but are not its own, and logs all their output. */
-async function sendBeside(
-  effect: EffectOf<'run'>,
-  [first, ...alongside]: readonly HostCommand[],
-  parts: SendStepParts,
-) {
-  if (first === undefined) return [];
-  const outcomes = await announceAndSend(
-    { ...effect, ...first, alongside, batch: [], jobCommands: [] },
-    parts,
-  );
-  const merged = mergeOutcomes(outcomes);
+/** Sends the commands that run a hook, and logs all their output. */
+async function sendAndLogHook(effect: EffectOf<'run'>, parts: SendStepParts) {
+  const outcomes = await announceAndSend(effect, parts);
   const output = { stdout: outcomes.map(outputWithHost).join(''), stderr: '' };
-  parts.log.writeOutcome(effect.step, effect.attempt, { ...merged, ...output });
+  parts.log.writeOutcome(effect.step, effect.attempt, { ...mergeOutcomes(outcomes), ...output });
   return outcomes;
 }
 
-/** Takes back the preparations of these hosts. Each is sent alone, so that a lost host keeps no other waiting. */
-async function cancelPreparations(
-  effect: EffectOf<'run'>,
-  hosts: readonly HostOutcome[],
-  parts: SendStepParts,
-) {
-  // The lock records have had this step since its preparations, and announcements side by side would void each other.
+/** Runs a hook on all its hosts. If it fails on one, the others are put back: each alone, so that a lost one keeps none waiting. */
+async function sendHook(effect: EffectOf<'run'>, parts: SendStepParts): Promise<EventOf<'hook-outcome'>> {
+  const { step, attempt } = effect;
+  const outcomes = await sendAndLogHook(effect, parts);
+  const failed = outcomes.filter(({ outcome }) => !succeeded(outcome)).map(({ on }) => on);
+  const others =
+    failed.length > 0 ? (effect.hook?.putBack ?? []).filter(({ on }) => !failed.includes(on)) : [];
+  // The lock records have this step already, and announcements side by side would void each other.
   const announced = { ...parts, announcer: { ...parts.announcer, announce: async () => true } };
-  const sending = (effect.preparations ?? [])
-    .filter(({ on }) => hosts.some((host) => host.on === on))
-    .map(({ on, cancel }) => sendBeside(effect, [{ on, command: cancel }], announced));
-  return (await Promise.all(sending)).flat();
-}
-
-function describeUnprepared({ on, outcome }: HostOutcome): Message {
-  const cause = 'why' in outcome ? outcome.why.text : lastErrorLine(`${outcome.stdout}\n${outcome.stderr}`);
-  return msg`the part that must come first was not seen to pass on ${hostRef(on)}: ${cause}`;
+  const hook = { name: 'after-start', putBack: [] } as const;
+  const sending = others.map((sent) =>
+    sendAndLogHook({ kind: 'run', step, attempt, hook, ...sent }, announced),
+  );
+  return { kind: 'hook-outcome', attempt, outcomes, putBack: (await Promise.all(sending)).flat() };
 }
 
 /** Sends the commands of a step and of its batch, logs how they ended, and returns that as an event for the engine. */
@@ -112,29 +98,9 @@ const sendOwnCommands = async (
     const ofItsHosts = ofStep.filter(({ on }) => commands.some((later) => later.on === on));
     parts.log.writeOutcome(id, attempt, mergeInJob(id, ofItsHosts));
   }
-  if (effect.preparations) await cancelPreparations(effect, ofStep.filter(didNotRun), parts);
   return { kind: 'outcome', attempt, outcome, batch };
 };
 
-async function sendWithPreparations(
-  given: EffectOf<'run'>,
-  parts: SendStepParts,
-): Promise<EventOf<'outcome'>> {
-  const { attempt, preparations = [] } = given;
-  const prepared = await sendBeside(given, preparations, parts);
-  if (prepared.every(didNotRun)) return { kind: 'outcome', attempt, outcome: mergeOutcomes(prepared) };
-  const effect = { ...given, confirmed: undefined };
-  const failed = prepared.find(({ outcome }) => !succeeded(outcome));
-  if (failed === undefined) return sendOwnCommands(effect, parts);
-  const cancelled = await cancelPreparations(
-    effect,
-    prepared.filter(({ outcome }) => succeeded(outcome)),
-    parts,
-  );
-  const outcome = { ...unsent(describeUnprepared(failed)), preparations: [...prepared, ...cancelled] };
-  return { kind: 'outcome', attempt, outcome };
-}
-
-/** Sends a step. If it has preparations, its own commands go out only once all of these have succeeded. */
-export const sendStep: typeof sendOwnCommands = (effect, parts) =>
-  effect.preparations ? sendWithPreparations(effect, parts) : sendOwnCommands(effect, parts);
+/** Sends what an effect asks for: the commands of a step, or a hook around it. */
+export const sendStep = (effect: EffectOf<'run'>, parts: SendStepParts): Promise<RunEvent> =>
+  effect.hook ? sendHook(effect, parts) : sendOwnCommands(effect, parts);

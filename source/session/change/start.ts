@@ -3,7 +3,7 @@ import { consoleCommand } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
-import type { RunUpdate } from '../../change/engine/run-update.ts';
+import { type RunUpdate, runsOwnCommand } from '../../change/engine/run-update.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { findProcedure, runningChange } from '../../change/procedures/index.ts';
@@ -56,9 +56,7 @@ const needsFastPolling = ({ run, steps, now }: ChangeState): boolean => {
 
 /** Whether the current step's command is restarting weave. Containers have no weave network during that time. */
 const isRestarting = ({ run, steps }: ChangeState): boolean =>
-  run.ended === null &&
-  commandOf(steps[run.at])?.weave === 'restarts' &&
-  run.phases[run.at]?.phase === 'running';
+  run.ended === null && commandOf(steps[run.at])?.weave === 'restarts' && runsOwnCommand(run.phases[run.at]);
 
 /**
  * Returns a function that turns a mode, such as fast polling, on or off. `begin` turns the mode on and returns the

@@ -1,5 +1,7 @@
 import { listNames } from '../../base/text/formatting.ts';
-import { hostName } from '../../change/describe/titles.ts';
+import { describeLeftDrain } from '../../change/describe/drain.ts';
+import { hostName, renderForRun } from '../../change/describe/titles.ts';
+import { runsOwnCommand } from '../../change/engine/run-update.ts';
 import { needsNoResume } from '../../change/engine/stop-rules.ts';
 import { beginsJob } from '../../change/steps/job.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
@@ -95,7 +97,7 @@ function quitQuestion(
   { run, steps }: NonNullable<ScreenContext['change']>,
   view: ScreenContext['model']['view'],
 ): readonly string[] {
-  const running = run.phases[run.at]?.phase === 'running' ? steps[run.at] : undefined;
+  const running = runsOwnCommand(run.phases[run.at]) ? steps[run.at] : undefined;
   const runningOn = running?.on;
   const isJob = running !== undefined && beginsJob(running);
   const paragraphs = runningOn
@@ -104,6 +106,8 @@ function quitQuestion(
         `${isJob ? 'The host finishes the restart by itself' : 'It goes on there'}. Whoever resumes checks first what came of it.`,
       ]
     : ['Leave with a change in progress?'];
+  const leftDrain = running ? null : describeLeftDrain(run);
+  if (leftDrain !== null) paragraphs.push(renderForRun(run, leftDrain));
   if (needsNoResume(run)) return [...paragraphs, 'Nothing is half done: the lock is released.'];
 
   // Weave is meant to stay stopped on a peer that is being removed.

@@ -198,9 +198,9 @@ it('lists an exposed address in the plan of a plain restart if the unit resets w
   const context = healthy({
     hosts: { h2: { ...resetting?.facts, containers: containersOf([shop], exposed) } },
   });
-  const steps = changeOf('restart-peer', five, 'h2').steps({});
-  expect(findAtRisk(steps, context).get(h2)?.exposed).toEqual(['10.32.0.9/12']);
-  expect(findAtRisk(steps, contextOf(exposed)).get(h2)?.exposed).toEqual([]);
+  const turns = changeOf('restart-peer', five, 'h2').turns({});
+  expect(findAtRisk(turns, context).get(h2)?.exposed).toEqual(['10.32.0.9/12']);
+  expect(findAtRisk(turns, contextOf(exposed)).get(h2)?.exposed).toEqual([]);
 });
 
 describe("the host's own file", () => {

@@ -82,7 +82,7 @@ it('a procedure made of the shared blocks records its arguments before its first
     scope: 'cluster',
     params,
     build: ({ id, members, params: { level } }) => {
-      const { preconditions, saveState, steps, finalChecks } = rollingRestart(members, {
+      const { preconditions, saveState, turns, finalChecks } = rollingRestart(members, {
         pauseForReboot: false,
       });
       const edit = {
@@ -95,7 +95,7 @@ it('a procedure made of the shared blocks records its arguments before its first
         steps: (saved) => [
           preCheck({ why: '', preconditions, saveState }),
           ...members.flatMap((member) => editSettingsSteps(id, member, edit)),
-          ...steps(saved),
+          ...turns(saved),
           finalCheck({ preconditions: finalChecks }),
         ],
       };

@@ -10,7 +10,7 @@ import { linesOf, type Script, sha256 } from './programs.ts';
 // Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `echo TEXT` and `exit N`.
 
 export const OWED = `${hostPaths.stateDir}/after-start-owed`;
-const DRAINED = `${hostPaths.stateDir}/drained`;
+export const DRAINED = `${hostPaths.stateDir}/drained`;
 
 type HookCall = { readonly name: HookName; readonly weaveRuns: boolean; code?: number };
 
@@ -51,6 +51,7 @@ async function runHook(machine: Machine, name: HookName): Promise<Result> {
 }
 
 function settle({ files }: Machine, args: readonly string[], ended: Result): Result {
+  files.remove(DRAINED);
   if (ended.code === 0) files.remove(OWED);
   else files.write(OWED, `${args[2]}\n${ended.stdout}`, 0o600);
   return ended;
@@ -82,20 +83,22 @@ export async function runAround(
   inner: () => Promise<Result> | Result,
 ) {
   const { files, world } = machine;
-  let drained = result(0);
-  if (args[4] === '-') owe(machine, args);
-  else {
-    if (!files.read(DRAINED)?.startsWith(waitingMark(machine, args))) drained = await drain(machine, args);
-    if (drained.code !== 0) return drained;
+  const wasDrained = files.read(DRAINED)?.startsWith(waitingMark(machine, args));
+  if (wasDrained)
     files.write(DRAINED, `${changeIn(args)} stopped ${Math.floor(world.wallAt(world.now) / 1000)}\n`, 0o600);
-  }
+  else if (args[4] === '-') owe(machine, args);
+  else return result(78, reason('hook-undrained'));
   const ended = await inner();
   if (ended.code === 0 && args[6] === 'leaves') for (const path of [OWED, DRAINED]) files.remove(path);
-  return { ...ended, stdout: drained.stdout + ended.stdout };
+  if (wasDrained && [75, 78].includes(ended.code)) await putBack(machine, args);
+  return ended;
 }
 
 export const hookScripts: Readonly<Record<string, Script>> = {
-  'hook-put-back': putBack,
+  'hook-put-back': (machine, args) =>
+    machine.files.read(DRAINED)?.startsWith(`${changeIn(args)} waiting `)
+      ? putBack(machine, args)
+      : result(0),
   'hook-drain': async (machine, args) => {
     const { files, world, host } = machine;
     const { lease } = hookState(machine);
@@ -146,6 +149,6 @@ export function debtFields({ files }: Machine): readonly string[] {
 
 /** The same for `probe/ready.sh`. */
 export const readyFields = async (machine: Machine): Promise<readonly string[]> =>
-  runningWeaver(machine.host)
+  runningWeaver(machine.host) && !machine.files.read(DRAINED)?.includes(`waiting ${machine.host.bootId}`)
     ? linesOf((await runHook(machine, 'ready')).stdout).map((line) => `ready ${line}`)
     : [];

@@ -111,7 +111,12 @@ export async function asked(change: ActiveChange, id: string, clock = systemCloc
   return answer;
 }
 
-export type Answer = { readonly group?: true; readonly rest?: true; readonly sabotage?: () => void };
+export type Answer = {
+  readonly group?: true;
+  readonly rest?: true;
+  readonly typed?: string;
+  readonly sabotage?: () => void;
+};
 
 /**
  * Confirms the step with this id. The engine ignores a confirmation while its readings are old or its lock is in doubt, as

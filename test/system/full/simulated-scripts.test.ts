@@ -235,6 +235,8 @@ const changeTour = async (by: 'script' | 'model') => {
     drainCommand(rooted, occasion, { beforeStop, afterStart }),
     putBackCommand(rooted, occasion, { beforeStop, afterStart }),
     withHooksAround(rooted, occasion, { beforeStop, afterStart }, 'stays', unit.unitEnable(peer)),
+    drainCommand(rooted, occasion, { beforeStop, afterStart }),
+    withHooksAround(rooted, occasion, { beforeStop, afterStart }, 'stays', unit.unitEnable(peer)),
     afterStartCommand(rooted, occasion, { awaitsUnits: false }),
   ])
     await step(command);

@@ -8,7 +8,12 @@ import { type Hook, hookPath, parseHookRuns, readHookFacts } from '../../../sour
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { ProbeFields } from '../../../source/host/probe-fields.ts';
 import { type Command, changes, commandLine, revealInput } from '../../../source/remote/command.ts';
-import { afterStartCommand, drainCommand, withHooksAround } from '../../../source/remote/hooks.ts';
+import {
+  afterStartCommand,
+  drainCommand,
+  putBackCommand,
+  withHooksAround,
+} from '../../../source/remote/hooks.ts';
 import { leasePaths } from '../../../source/remote/lock/files.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
@@ -56,10 +61,25 @@ function openHost(beforeStop = '', afterStart = '') {
       fate,
       changes('stop', `cat >>calls; ${script}`, [], 1_000, { input: new Secret('stop ') }),
     );
-  return { root, peer, hooks, shell, read, write, facts, run, stop };
+  const drain = drainCommand(peer, occasion, hooks);
+  return { root, peer, hooks, shell, read, write, facts, run, stop, drain };
 }
 
-describe('a stop between hooks', () => {
+/** Opens a host on which a console holds the lease, so that the watchdog of a drain waits. */
+async function openLockedHost(beforeStop = '', afterStart = '') {
+  const host = openHost(beforeStop, afterStart);
+  const { folder } = leasePaths(host.peer.runtimeDir);
+  const lease = spawn('sh', [
+    '-c',
+    'mkdir -p "$0"; exec 9>"$0/lock"; echo token >&9; flock 9; echo; exec cat',
+    folder,
+  ]);
+  onTestFinished(() => void lease.kill());
+  await once(lease.stdout, 'data');
+  return { ...host, lease };
+}
+
+describe('a drain and its stop', () => {
   it.each([
     ['owes after-start before the drain begins', 'test -f after-start-owed', '', '', [0, 'drain stop', true]],
     ['puts the host back after a failed drain', 'exit 3', '', '', [78, 'drain back', false]],
@@ -72,28 +92,52 @@ describe('a stop between hooks', () => {
       [78, 'drain stop back', false],
     ],
     ['keeps the debt after a failed stop', '', '', 'exit 1', [1, 'drain stop', true]],
-    ['keeps the input of the stop from the hook', 'cat', '', '', [0, 'drain stop', true]],
-  ])('%s', (_, beforeStop, afterStart, script, expected) => {
-    const { run, stop, read, facts } = openHost(beforeStop, afterStart);
+  ])('%s', async (_, beforeStop, afterStart, script, expected) => {
+    const { run, drain, stop, read, facts } = await openLockedHost(beforeStop, afterStart);
+    run(drain);
     expect([run(stop(script)).status, read('calls'), facts().debt !== null]).toEqual(expected);
   });
 
-  it('owes nothing once the host has left', () => {
-    const { run, stop, facts } = openHost();
+  it('stops nothing without the drain', () => {
+    const { run, stop, read } = openHost();
+    expect([run(stop()).status, read('calls')]).toEqual([78, null]);
+  });
+
+  it('owes nothing once the host has left', async () => {
+    const { run, drain, stop, facts } = await openLockedHost();
+    run(drain);
     expect([run(stop('', 'leaves')).status, facts().debt]).toEqual([0, null]);
   });
 
   it.each(['before-stop', 'after-start'])('runs nothing if %s has changed since the question', (name) => {
-    const { run, stop, read, shell } = openHost();
+    const { run, drain, read, shell } = openHost();
     shell(`echo true >>.${hookPath(name)}`);
-    expect([run(stop()).status, read('calls')]).toEqual([78, null]);
+    expect([run(drain).status, read('calls')]).toEqual([78, null]);
+  });
+
+  it.each([
+    ['before the stop', false, 'drain back'],
+    ['never after it', true, 'drain stop'],
+  ])('the console takes it back %s', async (_, isStopped, calls) => {
+    const { run, drain, stop, read, peer, hooks } = await openLockedHost();
+    run(drain);
+    if (isStopped) run(stop());
+    expect([run(putBackCommand(peer, occasion, hooks)).status, read('calls')]).toEqual([0, calls]);
+  });
+
+  it('the host takes it back when the lease ends, and then refuses the stop', async () => {
+    const { run, drain, stop, lease, read } = await openLockedHost();
+    run(drain);
+    lease.kill();
+    await expect.poll(() => [read('calls'), read('after-start-owed')]).toEqual(['drain back', null]);
+    expect([run(stop()).status, read('calls')]).toEqual([78, 'drain back']);
   });
 });
 
 describe('a hook', () => {
-  it('gets only the documented variables', () => {
-    const { run, stop, read, peer } = openHost('env >variables');
-    run(stop());
+  it('gets only the documented variables', async () => {
+    const { run, drain, read, peer } = await openLockedHost('env >variables');
+    run(drain);
     const variables = read('variables')
       ?.split('\n')
       .filter((line) => !/^(?:PATH|HOME|PWD|SHLVL|_)=/.test(line));
@@ -116,8 +160,8 @@ describe('a hook', () => {
       ['weave-console-reason hook-failed 0'],
     ],
   ])('shows %s', (_, script, lastLines) => {
-    const { run, stop } = openHost(`${script}; exit 3`);
-    expect(run(stop()).runs[0]).toEqual({
+    const { run, drain } = openHost(`${script}; exit 3`);
+    expect(run(drain).runs[0]).toEqual({
       name: 'before-stop',
       hasPassed: false,
       ending: 'It ended with exit code 3.',
@@ -127,8 +171,8 @@ describe('a hook', () => {
   });
 
   it('is killed at its time limit', () => {
-    const { run, stop, read } = openHost("trap '' TERM; sleep 600");
-    const { runs } = run({ ...stop(), args: stop().args.with(3, '2') });
+    const { run, drain, read } = openHost("trap '' TERM; sleep 600");
+    const { runs } = run({ ...drain, args: drain.args.with(3, '2') });
     expect([runs[0]?.ending, read('calls')]).toEqual([
       'It was killed at its time limit of 2 seconds.',
       'drain back',
@@ -136,32 +180,32 @@ describe('a hook', () => {
   });
 
   it('is killed with its children, even by a timeout that signals only its own child', async () => {
-    const { run, stop, read, shell, write } = openHost('sleep 600 & echo $! >child; wait');
+    const { run, drain, read, shell, write } = openHost('sleep 600 & echo $! >child; wait');
     const real = spawnSync('sh', ['-c', 'command -v timeout'], { encoding: 'utf8' }).stdout.trim();
     shell('rm -f bin/timeout');
     write('bin/timeout', `#!/bin/sh\nexec ${real} --foreground "$@"\n`, 0o755);
-    run({ ...stop(), args: stop().args.with(3, '1') });
+    run({ ...drain, args: drain.args.with(3, '1') });
     await expect.poll(() => shell(`ps -o stat= -p ${read('child')}`).stdout).toMatch(/^(?:Z.*\n)?$/);
   });
 
   it('leaves its unfiltered output in a file of its owner alone, up to 1 MiB', () => {
-    const { run, stop, read, shell } = openHost('seq 300000; echo xK9fq2Lm; exit 3');
-    run(stop());
+    const { run, drain, read, shell } = openHost('seq 300000; echo xK9fq2Lm; exit 3');
+    run(drain);
     expect(read('before-stop.log')).toMatch(/\n200000\n.*\n300000\nxK9fq2Lm$/s);
     expect(shell('find before-stop.log -perm 600 -size -1025k').stdout).toBe('before-stop.log\n');
   });
 
-  it('passes even if its output cannot be kept', () => {
-    const { run, stop, shell } = openHost('echo drained');
+  it('passes even if its output cannot be kept', async () => {
+    const { run, drain, shell } = await openLockedHost('echo drained');
     shell('mkdir before-stop.log');
-    const { status, runs } = run(stop());
+    const { status, runs } = run(drain);
     expect([status, runs[0]?.hasPassed, runs[0]?.outputFile]).toEqual([0, true, undefined]);
   });
 
-  it('may leave a child, which holds neither the output nor the flock', () => {
-    const { shell, stop, read } = openHost('sleep 600 & echo $! >child');
+  it('may leave a child, which holds neither the output nor the flock', async () => {
+    const { shell, drain, read } = await openLockedHost('sleep 600 & echo $! >child');
     const { status } = shell(
-      `(flock 8; ${commandLine(stop(), { sudo: false })}) 8>lock.running && flock -n lock.running true`,
+      `(flock 8; ${commandLine(drain, { sudo: false })} 8>&-) 8>lock.running && flock -n lock.running true`,
     );
     expect([status, process.kill(Number(read('child')), 'SIGKILL')]).toEqual([0, true]);
   });
@@ -189,10 +233,10 @@ describe('a flawed hook', () => {
     ['in UTF-16', `printf '#!/bin/sh\\r\\n' | iconv -t UTF-16 >.${file}`, 'utf-16', file],
     ['with a blank line before #!', `printf '\\n #!/bin/sh -e\\n' >.${file}`, 'late-shebang', file],
   ])('%s never runs, and the advice mends it', (_, damage, kind, path) => {
-    const { shell, facts, run, stop, read } = openHost();
+    const { shell, facts, run, drain, read } = openHost();
     shell(damage);
     const hook = facts().hooks[0] as Hook;
-    expect([hook.flaws, run(stop()).status]).toEqual([[{ kind, path }], 78]);
+    expect([hook.flaws, run(drain).status]).toEqual([[{ kind, path }], 78]);
     expect(read('calls') ?? '').not.toMatch(/drain|stop/);
     for (const command of describeFlaws('h1', hook).commands)
       shell(command.replaceAll(' /', ' ./').replace('chown root', 'chown "$(id -u)"'));
@@ -223,8 +267,9 @@ describe('a flawed hook', () => {
   });
 });
 
-it('runs after-start beside a failed unit only when told to', () => {
-  const { run, stop, write, peer, facts, read } = openHost();
+it('runs after-start beside a failed unit only when told to', async () => {
+  const { run, drain, stop, write, peer, facts, read } = await openLockedHost();
+  run(drain);
   run(stop());
   write('units', 'change r1\nstarted shop.service\n');
   run(afterStartCommand(peer, occasion, { awaitsUnits: true }));
@@ -234,7 +279,8 @@ it('runs after-start beside a failed unit only when told to', () => {
 });
 
 it('runs after-start without a console once a unit is back that was slower than the wait', async () => {
-  const { run, stop, write, peer, facts, read } = openHost();
+  const { run, drain, stop, write, peer, facts, read } = await openLockedHost();
+  run(drain);
   run(stop());
   write('units', 'change r1\nstarted slow.service\n');
   write('slow', 'ActiveState=activating\n');
@@ -247,36 +293,10 @@ it('runs after-start without a console once a unit is back that was slower than 
     .toEqual(['drain stop back', null]);
 });
 
-it('keeps the debt when the folder of the hooks is deleted', () => {
-  const { run, stop, shell, facts } = openHost();
+it('keeps the debt when the folder of the hooks is deleted', async () => {
+  const { run, drain, stop, shell, facts } = await openLockedHost();
+  run(drain);
   run(stop());
   shell('rm -r etc/weave-console');
   expect(facts().debt).toMatchObject({ occasion, flaws: [{ kind: 'no-file' }] });
-});
-
-describe('a drain ahead of the stop', () => {
-  const openDrained = async () => {
-    const host = openHost();
-    const { folder } = leasePaths(host.peer.runtimeDir);
-    const lease = spawn('sh', [
-      '-c',
-      'mkdir -p "$0"; exec 9>"$0/lock"; echo token >&9; flock 9; echo; exec cat',
-      folder,
-    ]);
-    onTestFinished(() => void lease.kill());
-    await once(lease.stdout, 'data');
-    expect(host.run(drainCommand(host.peer, occasion, host.hooks)).status).toBe(0);
-    return { ...host, lease };
-  };
-
-  it('is not repeated by the stop', async () => {
-    const { run, stop, read } = await openDrained();
-    expect([run(stop()).status, read('calls')]).toEqual([0, 'drain stop']);
-  });
-
-  it('is taken back by the host when the lease ends', async () => {
-    const { lease, read } = await openDrained();
-    lease.kill();
-    await expect.poll(() => [read('calls'), read('after-start-owed')]).toEqual(['drain back', null]);
-  });
 });

@@ -1,36 +1,23 @@
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../../checks/check.ts';
 import { unitResetsWeave } from '../../checks/network/containers.ts';
-import { commandOf, type Step, startsWeave, stepHosts, stopsWeave } from '../../steps/step.ts';
+import { isMaintenance, restartedHosts, type Turn, wipedHosts } from '../../steps/turn.ts';
 import { type Additions, countAdditions, findAdditions, mergeAdditions } from './additions.ts';
 import { findLeftovers } from './leftovers.ts';
 
-// Finds which additions the steps of a change would lose. A restart of weave loses the names, and a reboot or reset the
+// Finds which additions a change would lose. A restart of weave loses the names, and a reboot or reset the
 // addresses, too.
 
-/** Returns the hosts on which these steps stop weave and start it again. */
-export const restartedHosts = (steps: readonly Step[]): readonly HostAddress[] => {
-  const started = new Set(steps.filter(startsWeave).flatMap(stepHosts));
-  return [...new Set(steps.filter(stopsWeave).flatMap(stepHosts))].filter((id) => started.has(id));
-};
-
-/** Whether these steps may delete weave's bridge: by a reset, or by manual work (a reboot) after a stop. */
-const mayLoseBridge = (steps: readonly Step[]): boolean =>
-  steps.some((step, index) => {
-    const followsStop = commandOf(steps[index - 1])?.weave === 'stops';
-    return commandOf(step)?.weave === 'resets' || (step.action.kind === 'human' && followsStop);
-  });
-
-/** Returns what each host would lose by these steps. */
+/** Returns what each host would lose in these turns. */
 export const findAtRisk = (
-  steps: readonly Step[],
+  turns: readonly Turn[],
   context: CheckContext,
 ): ReadonlyMap<HostAddress, Additions> => {
-  const stepsLoseBridge = mayLoseBridge(steps);
+  const mayLoseBridge = turns.some(isMaintenance) || wipedHosts(turns).length > 0;
   const atRisk = new Map<HostAddress, Additions>();
-  for (const id of restartedHosts(steps)) {
+  for (const id of restartedHosts(turns)) {
     const { names, exposed } = findAdditions(context, id);
-    const losesBridge = stepsLoseBridge || unitResetsWeave(context, id);
+    const losesBridge = mayLoseBridge || unitResetsWeave(context, id);
     // What an earlier change has left on the host counts, too.
     const additions = mergeAdditions(
       { names, exposed: losesBridge ? exposed : [] },

@@ -7,9 +7,7 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../../checks/ch
 import { lookUpHost } from '../../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../../checks/merge-results.ts';
 import { type CheckIssue, warn } from '../../checks/result.ts';
-import type { Step } from '../../steps/step.ts';
 import { containersOn } from './additions.ts';
-import { restartedHosts } from './at-risk.ts';
 import { listSome } from './describe.ts';
 
 /** Returns a sentence about what a start of weave changes on a host, and no step puts back; null if there is nothing. */
@@ -58,10 +56,9 @@ function containersGap(context: CheckContext, id: HostAddress): HostGap {
   return gap ?? { subject: 'containers', cause: 'unreachable', because: 'the host was not read' };
 }
 
-/** Warns of what the restarts of these steps change for good. */
-export const warnOfUnrestorable = (steps: readonly Step[]): Check => {
-  const ids = restartedHosts(steps);
-  return checkOn(
+/** Warns of what a restart of these hosts changes for good. */
+export const warnOfUnrestorable = (ids: readonly HostAddress[]): Check =>
+  checkOn(
     readsOn(ids, 'names'),
     'names-kept',
     'A restart keeps the names and exposed addresses as they are',
@@ -77,4 +74,3 @@ export const warnOfUnrestorable = (steps: readonly Step[]): Check => {
         }),
       ),
   );
-};

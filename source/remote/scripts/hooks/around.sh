@@ -1,8 +1,9 @@
-# Runs before-stop and notes that after-start is owed, and only then runs the script that stops, resets or starts weave.
+# Notes that after-start is owed, and only then runs the script that stops, resets or starts weave. It ends the watch of
+# drain.sh, and refuses if that has put the host back.
 #
 # Arguments: those of lib/hook-drain.sh, then `stays` or `leaves`: what the host does in the cluster.
 #            Then name, text and arguments of the other script, which gets the input.
-# Output:    that of `run_hook` and of the other script.
+# Output:    that of the other script.
 # Exit code: 78 if weave was left alone; otherwise that of the other script.
 
 . ./lib/hook-drain.sh
@@ -10,12 +11,14 @@
 fate=$1 name=$2 script=$3
 shift 3
 
-if [ "$before_stop" = - ]; then
+was_drained=
+case $(cat -- "$state/drained" 2>/dev/null) in "$waiting "*) was_drained=yes ;; esac
+if [ -n "$was_drained" ]; then
+  keep drained "$change stopped $(date +%s)" || keep drained ''
+else
+  [ "$before_stop" = - ] || refuse 78 hook-undrained
   # A full disk must not keep a stopped weave from starting.
   owe
-else
-  case $(cat -- "$state/drained" 2>/dev/null) in "$waiting "*) ;; *) drain ;; esac
-  keep drained "$change stopped $(date +%s)" || keep drained ''
 fi </dev/null
 
 sh -c "$script" "$name" "$@"
@@ -23,6 +26,6 @@ ended=$?
 case $ended in
 0) [ "$fate" = stays ] || { keep after-start-owed ''; keep drained ''; } ;;
 # The other script has left weave alone. Its reason must stay the last line.
-75 | 78) [ "$before_stop" = - ] || put_back >/dev/null ;;
+75 | 78) [ -z "$was_drained" ] || put_back >/dev/null ;;
 esac
 exit $ended

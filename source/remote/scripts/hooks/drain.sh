@@ -1,5 +1,5 @@
-# Runs before-stop ahead of a stop that is sent separately. It leaves a watchdog, which puts the host back if that stop
-# doesn't come: once the console has lost its lease, or after twice the time limit.
+# Runs before-stop, with the debt on disk first, and puts the host back unless it passes. It leaves a watchdog, which does
+# the same if no stop follows: once the console has lost its lease, or after twice the time limit.
 #
 # Arguments: those of lib/hook-drain.sh, then the runtime folder.
 # Output:    that of `run_hook`.
@@ -11,7 +11,14 @@
 runtime=$1 lease=$1/lock
 IFS= read -r token <"$lease"
 
-drain
+[ "$(hook_digest before-stop)" = "$before_stop" ] || refuse 78 hook-changed before-stop
+[ "$after_start" = - ] || [ "$(hook_digest after-start)" = "$after_start" ] || refuse 78 hook-changed after-start
+owe || refuse 78 job-unwritten "$state/after-start-owed"
+# The output waits in a variable, since a write to a dead connection could fail.
+output=$(run_hook before-stop "$seconds")
+result=$?
+printf '%s\n' "$output"
+[ $result = 0 ] || { put_back; exit 78; }
 keep drained "$waiting $$" || { put_back; refuse 78 job-unwritten "$state/drained"; }
 
 is_waiting() { IFS= read -r line <"$state/drained" && [ "$line" = "$waiting $$" ]; }

@@ -5,4 +5,5 @@
 
 . ./lib/hook-setup.sh
 
-put_back
+# After a stop, or once the watchdog has run, there is nothing to take back.
+case $(cat -- "$state/drained" 2>/dev/null) in "$change waiting "*) put_back ;; esac

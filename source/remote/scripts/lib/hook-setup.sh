@@ -24,6 +24,7 @@ esac 2>/dev/null
 
 # settle COMMAND...: runs what stands for after-start. Its success ends the debt, and its failure is kept with it.
 settle() {
+  keep drained ''
   output=$("$@" 2>&1)
   result=$?
   if [ $result = 0 ]; then keep after-start-owed ''; else keep after-start-owed "$occasion

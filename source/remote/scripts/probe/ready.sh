@@ -6,6 +6,8 @@
 emit_ready() {
   [ -n "$occasion" ] && is_running || return 0
   [ "$uid" = 0 ] || [ -n "$root" ] || { emit_unknown ready needs-root; return; }
+  # A host that this change has drained need not be ready, and its hook might only hang.
+  if read_first_line "$state_dir/drained"; then case "$occasion " in *" ${line%% waiting *} "*) return ;; esac; fi
   outputs=$state_dir
   emit ready "$(run_hook ready "$READY_SECONDS")"
 }

@@ -68,6 +68,7 @@ const procedureOf = (...steps: Step[]): Procedure => ({
   target: null,
   hosts: [],
   initialState: {},
+  turns: () => [],
   readHost: () => ({ ...command('inspect'), effect: 'reads' }),
   steps: () => steps,
 });

@@ -72,6 +72,7 @@ const open = ({
     target: null,
     hosts: names.map(peer),
     initialState: {},
+    turns: () => [],
     readHost: unexpected,
     steps: () => steps ?? [look],
   };

@@ -1,21 +1,19 @@
-import { endSentence } from '../../../base/text/formatting.ts';
-import { hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
-import { knownValue } from '../../../host/facts/known.ts';
-import { parseHookRuns } from '../../../host/hooks.ts';
-import type { HostAddress } from '../../../host/inventory.ts';
-import type { JobPart } from '../../../host/job.ts';
-import { lastErrorLine } from '../../../host/reasons.ts';
-import { describeFailure } from '../../hooks/failure.ts';
-import { hasEndedOldWeave, runsOldWeave } from '../../outages/outages.ts';
-import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
-import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
-import { mergeIssues } from '../merge-results.ts';
-import { inconclusive } from '../result.ts';
+import { endSentence } from '../../base/text/formatting.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import { parseHookRuns } from '../../host/hooks.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { JobPart } from '../../host/job.ts';
+import { lastErrorLine } from '../../host/reasons.ts';
+import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check.ts';
+import { checkHostFacts, lookUpHost } from '../checks/host-lookup.ts';
+import { mergeIssues } from '../checks/merge-results.ts';
+import { inconclusive } from '../checks/result.ts';
+import { describeFailure } from '../hooks/failure.ts';
+import { hasEndedOldWeave, runsOldWeave } from '../outages/outages.ts';
+import type { Job } from '../steps/step.ts';
 
 // What the record of a job on a host says of the job's steps.
-
-/** The steps that a host runs as one job. `steps` has their ids: first is the stop of weave, or its start. */
-export type Job = { readonly change: string; readonly steps: readonly string[]; readonly start: string };
 
 /** Returns the command of this step in the host's last job; undefined if it has not begun, or that is not known. */
 export function findJobPart(

@@ -1,0 +1,165 @@
+import { endSentence } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { lastErrorLine } from '../../host/reasons.ts';
+import type { Confirmation } from '../../journal/entry.ts';
+import { succeeded } from '../../remote/command.ts';
+import type { DrainCommand, HookFailure, HostCommand, HostOutcome } from '../steps/action.ts';
+import { commandOf, type Step } from '../steps/step.ts';
+import { didNotRun, mergeOutcomes } from './parallel-outcome.ts';
+import type { EffectOf, EventOf, Leaving, PhaseOf, Run, RunEvent } from './run.ts';
+import { currentStep, endAfter, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { markStepFailed } from './step-problems.ts';
+import { readHostsEffect } from './step-readings.ts';
+import { onOutcome } from './verify.ts';
+
+// A confirmed step with a drain sends that first. It then goes back to `checking`, and its own command follows only if
+// new readings leave its question as it was. Whoever decides against the stop meanwhile puts the hosts back. If the
+// console can't, a watchdog on each host does.
+
+const isSent = ({ drained }: Run, host: HostAddress): boolean => drained.some(({ on }) => on === host);
+
+/** Returns the hosts that this session has drained, and that show it. */
+export function drainedHosts(run: Run): readonly HostAddress[] {
+  const { context, drained } = run;
+  const drain = commandOf(currentStep(run))?.drain;
+  return drained.flatMap(({ on }) => (context && drain?.holds(context, on) ? on : []));
+}
+
+function pendingDrains(run: Run, step: Step): readonly DrainCommand[] {
+  const done = drainedHosts(run);
+  const all = run.context && commandOf(step)?.drain?.commands(run.context);
+  return (all ?? []).filter(({ on }) => !done.includes(on));
+}
+
+/** Whether a host was put back behind this session's back. One confirmation covers one drain. */
+export const hasDrainLapsed = (run: Run, step: Step): boolean =>
+  pendingDrains(run, step).some(({ on }) => isSent(run, on));
+
+const putBackCommands = (drains: readonly DrainCommand[]): readonly HostCommand[] =>
+  drains.map(({ on, putBack }) => ({ on, command: putBack }));
+
+function sendHook(
+  run: Run,
+  step: Step,
+  now: Millis,
+  commands: readonly HostCommand[],
+  {
+    leaving,
+    ...effect
+  }: Required<Pick<EffectOf<'run'>, 'hook'>> & {
+    readonly confirmed?: Confirmation;
+    readonly leaving?: Leaving;
+  },
+): RunUpdate | null {
+  const [first, ...alongside] = commands.map(({ on, command }) => ({ on, command }));
+  if (first === undefined) return null;
+  const attempt = run.lastNumber + 1;
+  const hook = { name: effect.hook.name, hosts: commands.map(({ on }) => on) };
+  return withEffects(
+    withPhase({ ...run, lastNumber: attempt }, { phase: 'running', since: now, attempt, hook, leaving }),
+    { kind: 'run', step: step.id, attempt, ...first, alongside, ...effect },
+  );
+}
+
+/** Sends the drain of a confirmed step; null if none of its hosts needs one. `shown` is what was confirmed. */
+export function startDrain(
+  run: Run,
+  step: Step,
+  now: Millis,
+  shown: PhaseOf<'ready'>['shown'],
+  confirmed: Confirmation | undefined,
+): RunUpdate | null {
+  const pending = pendingDrains(run, step);
+  if (pending.length === 0 || run.context === null) return null;
+  const drained = [...run.drained.filter(({ on }) => !pending.some((again) => again.on === on)), ...pending];
+  const saved = { ...run.saved, ...commandOf(step)?.drain?.saveBefore?.(run.context) };
+  const confirmedGroup = run.confirmedGroup ?? new Map([...shown].filter(([id]) => id === step.id));
+  const hook = { name: 'before-stop', putBack: putBackCommands(drained) } as const;
+  return sendHook({ ...run, drained, saved, confirmedGroup }, step, now, pending, { hook, confirmed });
+}
+
+function startPutBack(run: Run, event: Leaving['event'], now: Millis): RunUpdate | null {
+  const step = currentStep(run);
+  if (step === undefined || run.lock.kind !== 'held') return null;
+  const leaving = { hosts: run.drained.map(({ on }) => on), event };
+  const hook = { name: 'after-start', putBack: [] } as const;
+  const asking = { ...run, confirmedGroup: null, pausing: false };
+  return sendHook(asking, step, now, putBackCommands(run.drained), { hook, leaving });
+}
+
+/** Holds back an `update` that would leave hosts drained for no stop, and puts these back first. */
+export function puttingBackFirst(before: Run, event: RunEvent, update: RunUpdate, now: Millis): RunUpdate {
+  const [after, effects] = update;
+  if (before.drained.length === 0 || after === before) return update;
+  if (event.kind === 'skip' || event.kind === 'roll-back') return startPutBack(before, event, now) ?? update;
+  if (after.ended?.how !== 'paused') return update;
+  const kind = after.isGivenUp ? 'give-up' : 'pause';
+  const started = startPutBack({ ...after, ended: null, isGivenUp: undefined }, { kind }, now);
+  if (started === null) return update;
+  return withEffects(started[0], ...effects.filter((effect) => effect.kind !== 'close'), ...started[1]);
+}
+
+/** Describes a drain that has ended without a result of its hook. */
+function describeUndrained({ on, outcome }: HostOutcome): HookFailure {
+  const cause = 'why' in outcome ? outcome.why.text : lastErrorLine(`${outcome.stdout}\n${outcome.stderr}`);
+  return {
+    why: msg`The hook before-stop was not seen to pass on ${hostRef(on)}: ${endSentence(cause)} Weave was not stopped.`,
+    leavesDebt: outcome.kind === 'lost' || outcome.kind === 'killed',
+    waivable: [],
+  };
+}
+
+function failByHook(
+  run: Run,
+  step: Step,
+  { why, waivable, leavesDebt }: HookFailure,
+  now: Millis,
+): RunUpdate {
+  const [failed, effects] = markStepFailed(run, step, now, {
+    why,
+    waivable,
+    changed: leavesDebt ? 'maybe' : 'no',
+  });
+  return withEffects(failed, ...effects, readHostsEffect(step));
+}
+
+function applyHookOutcome(
+  before: Run,
+  step: Step,
+  { leaving }: PhaseOf<'running'>,
+  { attempt, outcomes, putBack }: EventOf<'hook-outcome'>,
+  now: Millis,
+): RunUpdate {
+  const without = (ended: readonly HostOutcome[]): Run => ({
+    ...before,
+    drained: before.drained.filter(({ on }) => !ended.some((one) => one.on === on)),
+  });
+  const checkAgain = (run: Run) =>
+    withEffects(withPhase(run, { phase: 'checking', since: now, leaving }), readHostsEffect(step));
+  const failure = commandOf(step)?.drain?.failure([...outcomes, ...putBack]);
+  // Where the result of after-start is not known, the watchdog takes over, and the host's file keeps the debt.
+  if (leaving)
+    return failure ? failByHook(without(outcomes), step, failure, now) : checkAgain(without(outcomes));
+
+  const failed = outcomes.find(({ outcome }) => !succeeded(outcome));
+  if (failed === undefined)
+    return (before.pausing && startPutBack(before, { kind: 'pause' }, now)) || checkAgain(before);
+  const run = without([
+    ...outcomes.filter(({ outcome }) => outcome.kind !== 'lost' && !succeeded(outcome)),
+    ...putBack.filter((one) => one.outcome.kind === 'exited' && !didNotRun(one)),
+  ]);
+  if (!failure && outcomes.every(didNotRun))
+    return onOutcome(run, step, { kind: 'outcome', attempt, outcome: mergeOutcomes(outcomes) }, now);
+  return failByHook(run, step, failure ?? describeUndrained(failed), now);
+}
+
+/** Handles the end of a drain, or of the hook that takes it back. Outcomes of other attempts are ignored. */
+export function onHookOutcome(run: Run, step: Step, event: EventOf<'hook-outcome'>, now: Millis): RunUpdate {
+  const phase = run.phases[run.at];
+  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
+  const update = applyHookOutcome(run, step, phase, event, now);
+  const [{ lock, ended }] = update;
+  return lock.kind === 'lost' && ended === null ? endAfter(update, now, 'lost-lock') : update;
+}

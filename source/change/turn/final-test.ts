@@ -1,0 +1,107 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { commandLines, type Message, msg } from '../../base/text/message.ts';
+import { formatLine, renderLines } from '../../base/text/render.ts';
+import { describeGaps } from '../../cluster/describe/gaps.ts';
+import { hasAddressConflict } from '../../cluster/ipam/quorum.ts';
+import { describeUntested } from '../../cluster/traffic/describe.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { describeLostAdditions } from '../applications/additions/describe.ts';
+import { describeMissingApplications, describeUncompared } from '../applications/problems.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { hostsWhere } from '../checks/host-lookup.ts';
+import { gapsOfHosts } from '../checks/hosts.ts';
+import {
+  describeTrafficFaults,
+  describeUnproved,
+  trafficAsBefore,
+  withoutContainerFaults,
+} from '../checks/network/traffic.ts';
+import { warnOfNewFallbacks } from '../checks/network/transport.ts';
+import { endState, type SavedState } from '../saved-state.ts';
+import { alsoSaving, type Step } from '../steps/step.ts';
+import type { TrafficScope } from './scope.ts';
+
+// The traffic test of the final check, and what it leaves on record.
+
+/**
+ * Says which of these peers a test left out because they didn't answer, although other peers are linked to their
+ * weave.
+ */
+const describeLeftOut = (
+  { hosts }: TrafficTest,
+  ids: readonly HostAddress[],
+  { view }: CheckContext,
+): readonly Message[] => {
+  const leftOut = view.peers.filter(
+    ({ id, seenBy }) => ids.includes(id) && seenBy.length > 0 && hosts.every((host) => host.id !== id),
+  );
+  if (leftOut.length === 0) return [];
+  return [
+    msg`The traffic of ${listHosts(leftOut)} is not known: weave there is linked to other peers, but was left out of the test.`,
+  ];
+};
+
+/** Says why a test doesn't prove that the containers of all these members can talk; nothing if it does. */
+function describeMissingProof(
+  test: TrafficTest,
+  members: readonly HostAddress[],
+  { view }: CheckContext,
+): readonly Message[] {
+  const { count, hosts: unconfigured } = view.missingInConfig;
+  const leftOut = [...members, ...(count > 0 ? unconfigured : [])].filter((id) =>
+    test.hosts.every((host) => host.id !== id),
+  );
+  const reasons: Message[] = [];
+  if (leftOut.length > 0) reasons.push(msg`The traffic test left out ${listHosts(leftOut)}.`);
+  if (trafficVerdict(test) !== 'ok') reasons.push(describeUnproved(test));
+  if (hasAddressConflict(view))
+    reasons.push('Two containers may have the same address, which a traffic test does not show.');
+  return reasons;
+}
+
+/** Returns, as saved state, the texts about what is still wrong or untested at the end of a change. */
+function captureRemainingProblems(
+  context: CheckContext,
+  { after }: TrafficScope,
+  resetHosts: readonly HostAddress[],
+): SavedState {
+  const lostOn = (id: HostAddress) => describeMissingApplications(context, id, resetHosts);
+  const toLines = (texts: readonly Message[]) =>
+    texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
+
+  let trafficFaults: readonly string[] | undefined;
+  let untested: readonly string[] | undefined;
+  if (context.traffic) {
+    // Lost containers are listed separately below.
+    const test = withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
+    const faults = describeTrafficFaults(test, context).map(({ text, commands = [] }) =>
+      commands.length > 0 ? msg`${text} To mend it there:${commandLines(commands)}` : text,
+    );
+    trafficFaults = toLines(faults);
+    untested = toLines([
+      ...describeUntested(test),
+      ...describeLeftOut(test, after, context),
+      ...after.flatMap((id) => describeUncompared(context, id)),
+    ]);
+  }
+  const lostContainers = toLines([
+    ...after.flatMap(lostOn),
+    ...after.flatMap((id) => describeLostAdditions(context, id)),
+  ]);
+  const unproved = context.traffic && toLines(describeMissingProof(context.traffic.test, after, context));
+  // A reading for the edit of a file leaves most facts out on purpose.
+  const fullyAsked = hostsWhere(context, after, ({ path }) => path !== undefined);
+  const gaps = toLines(describeGaps(gapsOfHosts(context, fullyAsked)));
+  return endState.write({ trafficFaults, untested, lostContainers, unproved, gaps });
+}
+
+/** Makes the final check test all traffic, and save what is still wrong then. */
+export const withFinalTest = (final: Step, scope: TrafficScope, resetHosts: readonly HostAddress[]): Step => {
+  const { after, changesMembers } = scope;
+  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: changesMembers } } as const;
+  const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
+  return alsoSaving({ ...final, action, preconditions }, (context) =>
+    captureRemainingProblems(context, scope, resetHosts),
+  );
+};

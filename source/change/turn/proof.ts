@@ -1,0 +1,78 @@
+import { hostRef, msg } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { awaiting } from '../applications/watch.ts';
+import { captureBaseline, trafficAsBefore, warnOfTrafficFaults } from '../checks/network/traffic.ts';
+import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
+import { readyAfter } from '../hooks/ready.ts';
+import { checkStep, commandOf, type Step } from '../steps/step.ts';
+import { isRestart, type Turn } from '../steps/turn.ts';
+import type { Scope, TrafficScope } from './scope.ts';
+
+// Proves that the network works at least as well after a turn as it did before the change.
+
+/** Returns the step that tests the traffic before the change, and saves the result for later tests to compare. */
+const baselineStep = ({ before }: TrafficScope): Step =>
+  checkStep({
+    id: 'traffic',
+    title: 'Test traffic',
+    why: 'This finds faults that exist before the change.',
+    action: { kind: 'check-only', traffic: { hosts: before } },
+    preconditions: [warnOfTrafficFaults('Traffic was already failing before this change.')],
+    saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
+  });
+
+/** Returns that step for a change whose first step can't wait for it. */
+const lateBaselineStep = (scope: TrafficScope): Step => ({
+  ...baselineStep(scope),
+  why: 'This finds faults that the other peers have among themselves.',
+  preconditions: [warnOfTrafficFaults('Traffic between the other peers is failing.')],
+});
+
+/** Adds the first traffic test to the steps that follow the pre-check. Only an urgent step goes before it. */
+export function withBaselineTest(steps: readonly Step[], scope: TrafficScope): readonly Step[] {
+  if (scope.before.length === 0) return steps;
+  return steps[0]?.isUrgent
+    ? steps.toSpliced(1, 0, lateBaselineStep(scope))
+    : [baselineStep(scope), ...steps];
+}
+
+/** Whether a step leaves the path of traffic alone: it only checks, or is an edit that restarts nothing. */
+export const leavesTrafficAlone = (step: Step): boolean =>
+  step.action.kind === 'check-only' ||
+  commandOf(step)?.batch !== undefined ||
+  commandOf(step)?.file !== undefined;
+
+/** Returns the step that tests a peer after weave has started there. */
+const trafficTestStep = (
+  id: HostAddress,
+  start: Step,
+  laterSteps: readonly Step[],
+  { after, joining }: TrafficScope,
+): Step => {
+  const [next] = laterSteps;
+  const forNewPeer = joining.includes(id)
+    ? {
+        // A new peer has no containers to wait for, so a test that began during its start is good enough.
+        mayReuse: true,
+        // If traffic won't change any more, test all pairs now, so that the final check can reuse the result.
+        withOtherPairs: laterSteps.every(leavesTrafficAlone),
+      }
+    : {};
+  return checkStep({
+    id: `traffic:${id}`,
+    title: msg`Test traffic of ${hostRef(id)}`,
+    why: 'Its traffic must be at least as good as before, and its containers back.',
+    action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
+    preconditions: [trafficAsBefore, warnOfNewFallbacks],
+    // A test changes nothing. So if the change can safely be given up before the next step, it can be here, too.
+    abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
+  });
+};
+
+/** Returns the step that ends a turn: traffic, applications and `ready`. Hosts that start together have the final check. */
+export function proofOf(turn: Turn, scope: Scope, later: readonly Step[]): Step | undefined {
+  const { start } = turn;
+  if (!start?.on) return undefined;
+  const test = trafficTestStep(start.on, start, later, scope.traffic);
+  return isRestart(turn) ? readyAfter(awaiting(test, scope.site), turn, scope) : test;
+}
