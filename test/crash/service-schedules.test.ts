@@ -31,10 +31,54 @@ const schedules = {
     `${ALL}; seen:stop#1+0.1s crash-replica kv h1 900s`,
   ],
   'is out already': [3, 'majority:check', '1s hang-replica kv h1 900s; 20s remove anna h2'],
+  'hangs in the start of its unit': [3, 'majority:unit', '1s hang-start kv h3 900s; 20s restart anna h2'],
+  'hangs in the stop of its unit': [3, 'majority:unit', '1s hang-stop kv h3 900s; 20s restart anna h2'],
+  'was created, and never started': [3, 'majority:policy', '1s hang-start kv h3 900s; 20s restart anna h2'],
+  'starts for a few seconds': [3, 'majority:unit', '19s hang-start kv h3 8s; 20s restart anna h2'],
 };
 
 it.each(Object.entries(schedules))('keeps or names a replica that %s', async (_, [seed, traits, events]) => {
   const schedule = `seed ${seed} peers 3 spares 0 services; 0s service kv:${traits} all; ${events}`;
+  const { violation, lines } = await playSchedule(parseSchedule(schedule));
+  expect(violation).toBeNull();
+  expect(lines.join('\n')).toContain('sees finished');
+});
+
+const KV = '0s service kv:majority:check:unit all; 0s hooks all; 0s drains all 30s';
+const ONE = '20s restart anna h2';
+
+/** What happens to a service with hooks, and a line that the run must have. */
+const withHooks = {
+  'a replica fails during a drain': [`${ONE}; seen:drain#1+2s hang-replica kv h3 900s`, 'accepts: '],
+  'ready fails during a drain': [`${ONE}; seen:drain#1+2s break-ready h3 60s`, 'sees finished'],
+  'after-start is skipped': [`1s break-after-start h1 400s; ${ALL}`, 'accepts: '],
+  'after-start fails to the end': [`1s break-after-start h2 200s; ${ONE}`, 'sees hook-after-start failed'],
+  'after-start is deleted in a maintenance': [
+    '20s maintain anna h2; ran:unit-stop#1 delete-after-start h2',
+    'sees hook-after-start',
+  ],
+  'a unit takes four minutes to start, without a console': [
+    `${ONE}; ran:unit-stop#1 hang-start kv h2 240s; ran:unit-stop#1 crash anna`,
+    'hook-after-start with exit code 0',
+  ],
+  'the console is killed in a drain': [`${ONE}; seen:drain#1+2s crash anna`, 'h2 begins its drain'],
+  'the change is paused in a drain': [`${ONE}; seen:drain#1+2s pause anna`, 'sees paused'],
+  'each host is rebooted': ['20s patch-day anna', 'sees finished'],
+};
+
+it.each(Object.entries(withHooks))(
+  'keeps a service, and names each drained host, if %s',
+  async (_, [events, line]) => {
+    const { violation, lines } = await playSchedule(
+      parseSchedule(`seed 3 peers 3 spares 0 services; ${KV}; ${events}`),
+    );
+    expect(violation).toBeNull();
+    expect(lines.join('\n')).toContain(line);
+  },
+);
+
+it("starts a plain container on the host's network again after a reboot", async () => {
+  const schedule = 'seed 3 peers 3 spares 0 services; 0s service nginx:host h2; 20s maintain anna h2';
   const { violation, lines } = await playSchedule(parseSchedule(schedule));
   expect(violation).toBeNull();
   expect(lines.join('\n')).toContain('sees finished');

@@ -99,6 +99,7 @@ export const changes: Readonly<Record<ChangeVerb, Meaning>> = {
   }),
   heal: () => ({ kind: 'heal-split', target: null }),
   'restart-all': () => ({ kind: 'restart-all', target: null, isDoneOn: wasRestarted }),
+  'patch-day': () => ({ kind: 'restart-all', target: null, args: { maintenance: true } }),
   'restart-together': () => ({ kind: 'restart-together', target: null, isDoneOn: wasRestarted }),
   password: () => ({ kind: 'password', target: null, isDoneOn: hasNewPassword }),
   'password-from-file': () => ({

@@ -13,6 +13,7 @@ import { reboot } from './faults.ts';
 import type { Turn } from './invariants/commands.ts';
 import { listIn } from './invariants/files.ts';
 import type { History } from './invariants/history.ts';
+import { isDrained } from './invariants/hooks.ts';
 import type { Log } from './log.ts';
 import { driveUnderServices } from './services/operator.ts';
 import { formerAddress } from './world/addresses.ts';
@@ -185,6 +186,7 @@ export class Person {
       permits: [],
       objections: [],
     };
+    const hostAt = (address: string) => hosts.find((host) => host.address === address) as Host;
     history.opened(this.turn.change.wish, hosts);
     return (this.#site.hasServices ? driveUnderServices : drive)(started.maintenance, {
       turn: this.turn,
@@ -194,7 +196,8 @@ export class Person {
       patience: isStrict ? 90_000 : this.patience,
       skips: !isStrict,
       addressOf: (word) => addressOf(hosts, word),
-      reboot: (address) => reboot(hosts.find((host) => host.address === address) as Host, 11_000),
+      isDrained: (address) => isDrained(hostAt(address)),
+      reboot: (address) => reboot(hostAt(address), 11_000),
     });
   }
 
@@ -256,7 +259,12 @@ export class Person {
     });
   }
 
+  #leave(): void {
+    if (this.turn) this.turn.leftAt ??= this.#site.history.now();
+  }
+
   pause(): void {
+    this.#leave();
     this.console?.process.run(() => this.#change?.send({ kind: 'pause' }));
   }
 
@@ -274,6 +282,7 @@ export class Person {
   }
 
   quit(): void {
+    this.#leave();
     this.console?.kill();
     this.console = null;
     this.#change = null;

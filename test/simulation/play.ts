@@ -2,12 +2,11 @@ import { setImmediate } from 'node:timers/promises';
 import type { Result } from '../../source/demo/programs/command.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { EXIT_NOT_DRAINED } from '../../source/remote/hooks.ts';
 import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { isLost } from './faults.ts';
 import { blinding, happen } from './happen.ts';
 import { watchApplications } from './invariants/applications.ts';
-import { commandJudge } from './invariants/commands.ts';
+import { commandJudge, type Turn } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
@@ -40,6 +39,10 @@ const REST = 300_000;
 /** From a colleague's work to the next look at a console: weave has noticed a dead link by then. */
 const ROUND_REST = 70_000;
 
+type Sender = { readonly person: Person; readonly turn: Turn };
+
+const STOPS = /^(?:unit|weave)-(?:stop|restart|reset)$/;
+
 /** Plays one schedule, and judges the world after every timer and every packet. */
 export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const { seed, peers, traits, events } = schedule;
@@ -54,7 +57,14 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const links = watchLinks(cluster, log);
   const traffic = watchTraffic(cluster, history, log);
   const secrets = watchSecrets(hosts, log);
-  const hooks = watchHooks(hosts, history, log);
+  /** Who has sent the last command that has started on each host. */
+  const senders = new Map<Host, Sender>();
+  const hooks = watchHooks(hosts, history, log, (host) => {
+    const { person, turn } = senders.get(host) as Sender;
+    log.say(`${host.id} begins its drain`);
+    services.drains(turn, host);
+    pass('seen:drain', person, host);
+  });
   const outages = watchOutages(log);
   const applications = watchApplications(history, log);
   const workloads = new Workloads(world);
@@ -147,24 +157,29 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         };
         reach('sent');
         log.say(`${person.name} sends ${name} to ${host.id}`);
-        services.sent(turn, host, name);
         const judge = judgeCommand(turn, host, withoutKeeping(withoutHooks(call)));
         const ran = (ended: Result) => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
           log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');
           judge.ran(ended);
-          if (ended.code === EXIT_NOT_DRAINED && withoutHooks(call) !== call) outages.refused(host);
           reach('ran');
         };
         return {
-          onStart: [judge.started, outages.sent(turn, host, name), applications.sent(turn, host, name)],
+          onStart: [judge.started, applications.sent(turn, host, name)],
           ran,
         };
       });
+      const { mayStayStopped } = turn;
       let [hasRun, isReported] = [false, false];
       return {
         started: () => {
+          senders.set(host, { person, turn });
           for (const tell of calls.flatMap(({ onStart }) => onStart)) tell();
+        },
+        begins: (name) => {
+          if (!STOPS.test(name)) return;
+          for (const judge of [services, hooks]) judge.stops(turn, host);
+          if (name !== 'weave-reset' && !mayStayStopped) outages.stops(turn, host);
         },
         ranInJob: (at, ended) => {
           isReported = true;
@@ -200,7 +215,10 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const runUntilCalm = (rest = 0): Promise<void> =>
     runTime(world, {
       goesOn: () =>
-        log.violation === null && (world.now < calmAt + rest || people.some(({ console }) => console)),
+        log.violation === null &&
+        (world.now < calmAt + rest ||
+          people.some(({ console }) => console) ||
+          (site.hasServices && hooks.isPending())),
       idleUntil: () => calmAt + rest,
       afterEvent: () => {
         for (const holds of invariants) holds(people, blindUntil);
@@ -239,7 +257,8 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     isRecovery = !site.hasColleague;
     if (site.hasColleague) await liveThroughRounds();
     else if (site.isLiteral) await demandWaysOut();
-    else if (!site.hasServices)
+    else if (site.hasServices) await hooks.demandFindings(people.at(-1) as Person, runUntilCalm);
+    else
       await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
     secrets.judge();
   } catch (error) {

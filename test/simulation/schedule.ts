@@ -12,6 +12,7 @@
 //   ran:change#3          when the third command has run
 //   seen:step#4           when a console comes to the fourth step of the run
 //   seen:stop#2           when a console comes to the second step of that name
+//   seen:drain#2          when the hook before-stop begins for the second time
 //   seen:calm#1           when an operator who follows the screens has finished for the first time
 //
 // `change` matches any command except those of the lock and `traffic`. After a trigger, WHO may be `sender` and HOSTS may be
@@ -40,6 +41,7 @@ export const clusterChanges = [
   'create-encrypted',
   'heal',
   'restart-all',
+  'patch-day',
   'restart-together',
   'password',
   'password-from-file',
@@ -102,6 +104,8 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `replicas`, `stop-app`, `break-app`: a host gets an application under a unit, somebody stops that, or it can't start for a while.
  * - `service`, `jobs`: a host gets a replica of a service, or short jobs that start all the time.
  * - `hang-replica`, `crash-replica`, `stop-replica`: a replica runs without serving, exits with 1 at each start, or is stopped by hand.
+ * - `hang-start`, `hang-stop`: a replica is restarted, and its unit stays `activating` or `deactivating`, or its container `created`.
+ * - `hooks`, `drains`: a host gets all three hooks, or a before-stop that takes this long and an after-start.
  * - `redeploy`, `roll-out`: a colleague recreates a container, or starts one of another name and deletes the old one when that is well.
  * - `lie-stale`, `lie-garbage`, `lie-done`: a host repeats old answers, truncates them, or reports a command that it didn't run.
  * - `lie-peers`, `lie-unlocked`: a host shows a PEERS that lists only itself, or a free lock.
@@ -112,7 +116,7 @@ const forms = {
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'SERVICE HOSTS': ['service', 'jobs', 'redeploy', 'roll-out', 'delete-replica'],
-  'SERVICE HOSTS TIME': ['hang-replica', 'crash-replica', 'stop-replica'],
+  'SERVICE HOSTS TIME': ['hang-replica', 'crash-replica', 'stop-replica', 'hang-start', 'hang-stop'],
   'HOSTS TIME': [
     'split',
     'slow',
@@ -121,6 +125,7 @@ const forms = {
     'kill',
     'hang',
     'break-app',
+    'drains',
     'break-ready',
     'break-before-stop',
     'break-after-start',
@@ -137,6 +142,7 @@ const forms = {
     'replicas',
     'stop-app',
     'hooks',
+    'delete-after-start',
     'offline',
     'reinstall',
     ...handVerbs,

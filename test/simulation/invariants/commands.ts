@@ -27,6 +27,8 @@ export type Turn = {
   outage?: readonly string[];
   /** The hosts that were sent a drain ahead of their stop. */
   drained?: readonly Host[];
+  /** When the console was killed, or told to pause. */
+  leftAt?: number;
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
   /** The person has gone on without a host, which may end the change. */

@@ -1,27 +1,62 @@
+import { collectFindings } from '../../../source/findings/index.ts';
+import { hookPath } from '../../../source/host/hooks.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
+import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
+import type { Person } from '../person.ts';
 import { hookState, OWED } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
+import { activeStateOf } from '../world/units.ts';
+import type { Turn } from './commands.ts';
 import type { Change, History } from './history.ts';
 
 /** How long a host whose weave runs may stay drained without a console. */
 const PATIENCE = 15_000;
+/** A command that is on its way when its console leaves has begun by then. */
+const ON_ITS_WAY = 1_000;
+/** A new console has read every host by then. */
+const FIRST_LOOK = 5_000;
 
 /** Returns the attempts of after-start since the last before-stop; null if none is owed. */
 function attemptsToPay({ machine }: Host) {
   const { calls } = hookState(machine);
   const drain = calls.findLastIndex(({ name }) => name === 'before-stop');
+  if (drain < 0) return null;
   const attempts = calls.slice(drain).filter(({ name }) => name === 'after-start');
-  return drain < 0 || attempts.some(({ code }) => code === 0) ? null : attempts;
+  return attempts.some(({ code }) => code === 0) ? null : attempts;
 }
 
-/** Demands that after-start follows each before-stop, or that both the host and the end of the change say that it is owed. */
-export const watchHooks = (hosts: readonly Host[], history: History, log: Log) => {
+/** Whether before-stop has begun on a host, and after-start has not passed since. */
+export const isDrained = (host: Host): boolean => attemptsToPay(host) !== null;
+
+const drainsOf = ({ machine }: Host) => hookState(machine).calls.filter(({ name }) => name === 'before-stop');
+
+const hasUnit = ({ machine }: Host, state: string) =>
+  machine.services.some((unit) => activeStateOf(unit) === state);
+
+/**
+ * Demands that after-start follows each before-stop, or that the host, the end of the change and a new console all say that it is
+ * owed. `onDrain` is told when a before-stop begins.
+ */
+export const watchHooks = (
+  hosts: readonly Host[],
+  history: History,
+  log: Log,
+  onDrain: (host: Host) => void,
+) => {
   const drained = new Map<Host, { readonly bootId: string; attendedAt: number }>();
+  const lastDrains = new Map<Host, unknown>();
   const owes = (host: Host) =>
-    attemptsToPay(host) !== null &&
+    isDrained(host) &&
     !history.gone.has(host.address) &&
     !(history.removed.has(host.address) && !host.machine.host.volume);
+  // Nothing runs the hook at boot, and nothing repeats one that has failed.
+  const needsConsole = (host: Host) =>
+    drained.get(host)?.bootId !== host.machine.host.bootId ||
+    !host.weaver ||
+    hasUnit(host, 'failed') ||
+    attemptsToPay(host)?.length !== 0 ||
+    !host.machine.files.has(hookPath('after-start'));
   return {
     follow: (): void => {
       for (const host of hosts) {
@@ -30,17 +65,28 @@ export const watchHooks = (hosts: readonly Host[], history: History, log: Log) =
           continue;
         }
         const { files, world } = host.machine;
-        const { bootId } = host.machine.host;
-        const since = drained.get(host) ?? { bootId, attendedAt: world.now };
+        const since = drained.get(host) ?? { bootId: host.machine.host.bootId, attendedAt: world.now };
         drained.set(host, since);
+        const drain = drainsOf(host).at(-1);
+        if (lastDrains.get(host) !== drain) onDrain(host);
+        lastDrains.set(host, drain);
         if (!files.has(OWED))
           log.violate('hook-owed', `${host.id} is drained, and has no record of its debt.`);
-        // Nothing runs the hook at boot, and nothing repeats one that has failed.
-        const needsConsole = since.bootId !== bootId || !host.weaver || attemptsToPay(host)?.length !== 0;
-        if (needsConsole || host.lock.lease) since.attendedAt = world.now;
+        const isTooEarly = drain?.code === undefined || hasUnit(host, 'activating');
+        if (needsConsole(host) || isTooEarly || host.lock.lease) since.attendedAt = world.now;
         if (world.now - since.attendedAt > PATIENCE)
           log.violate('hook-owed', `${host.id} runs weave, and stays drained for lack of a console.`);
       }
+    },
+    /** Whether a host has yet to do something by itself. */
+    isPending: (): boolean =>
+      hosts.some((host) => host.lock.running !== null || (owes(host) && !needsConsole(host))),
+    stops: ({ who, leftAt = Infinity }: Turn, host: Host): void => {
+      if (owes(host) && history.now() - leftAt > ON_ITS_WAY)
+        log.violate(
+          'put-back',
+          `${who} left during the drain of ${host.id}, and its weave was stopped anyway.`,
+        );
     },
     judge: (_: Change, entry: JournalEntry): void => {
       if (entry.kind !== 'closed' || !(entry.how === 'finished' || entry.released)) return;
@@ -48,6 +94,22 @@ export const watchHooks = (hosts: readonly Host[], history: History, log: Log) =
       for (const { id, address } of hosts.filter(owes))
         if (!new RegExp(`${address} (?:may )?still owe`).test(said))
           log.violate('hook-owed', `The change has ended without a word of the debt of ${id}.`);
+    },
+    demandFindings: async (person: Person, runUntilCalm: () => Promise<void>): Promise<void> => {
+      if (log.violation || !hosts.some(owes)) return;
+      person.watch(FIRST_LOOK);
+      const { session } = person.console as Console;
+      await runUntilCalm();
+      const problems = collectFindings(session.snapshot().view).filter(({ severity }) => severity !== 'info');
+      for (const { id, address } of hosts.filter((host) => owes(host) && host.machine.host.up)) {
+        log.count('findings demanded', 'a drained host');
+        if (
+          !problems.some(
+            (one) => one.peers.includes(address) && `${one.title} ${one.because}`.includes('after-start'),
+          )
+        )
+          log.violate('drain-named', `${id} stays drained, and a new console has no finding that says so.`);
+      }
     },
   };
 };

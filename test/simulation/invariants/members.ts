@@ -2,6 +2,7 @@ import type { Service } from '../../../source/demo/machine/service.ts';
 import type { Replica } from '../services/replica.ts';
 import type { Workloads } from '../services/workloads.ts';
 import type { Host } from '../world/host.ts';
+import { activeStateOf } from '../world/units.ts';
 
 /** A replica of a service, as the judge knows it. */
 export type Member = {
@@ -39,7 +40,8 @@ const ofReplica = (replica: Replica): Member => ({
   isLost: () => !replica.container.isConnected,
   state: () => {
     const { status, health, isConnected, options } = replica.container;
-    if (status !== 'running') return replica.unit ? `unit ${replica.unit.state}` : status;
+    if (status !== 'running' || replica.unit?.transition)
+      return replica.unit ? `unit ${activeStateOf(replica.unit)}` : status;
     if (!isConnected) return 'detached';
     return options.checkInterval ? health : status;
   },

@@ -29,15 +29,10 @@ export const watchOutages = (log: Log) => {
       wasConsoleLost ||= LOSES_CONSOLE.includes(verb);
       if (ENDS_WEAVE.includes(verb)) for (const host of hosts) stops.delete(host);
     },
-    /** Returns what to call when a command that is sent now starts on its host. */
-    sent:
-      ({ who, mayStayStopped }: Turn, host: Host, name: string) =>
-      (): void => {
-        if (/-(?:stop|restart)$/.test(name) && host.weaver && !mayStayStopped)
-          stops.set(host, { at: host.machine.world.now, old: host.weaver, who });
-      },
-    /** A stop that a hook has refused never began. */
-    refused: (host: Host): void => void (host.weaver && stops.delete(host)),
+    /** A stop begins that a start must follow. */
+    stops: ({ who }: Turn, host: Host): void => {
+      if (host.weaver) stops.set(host, { at: host.machine.world.now, old: host.weaver, who });
+    },
     follow: (): void => {
       for (const [host, { at, old, who }] of stops) {
         const { weaver } = host.machine.host;

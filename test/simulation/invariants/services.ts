@@ -1,15 +1,22 @@
+import { isBroken } from '../hooks/faults.ts';
 import type { Log } from '../log.ts';
-import type { Schedule, Verb } from '../schedule.ts';
-import type { ServiceSpec } from '../services/traits.ts';
+import type { Event, Schedule, Verb } from '../schedule.ts';
+import { type ServiceSpec, SHORT_START } from '../services/traits.ts';
 import type { Workloads } from '../services/workloads.ts';
 import type { Host } from '../world/host.ts';
 import type { Turn } from './commands.ts';
 import { type History, named } from './history.ts';
+import { isDrained } from './hooks.ts';
 import { type Member, membersOf } from './members.ts';
 
 const HARMLESS: readonly Verb[] = [
   'service',
   'jobs',
+  'hooks',
+  'drains',
+  'maintain',
+  'patch-day',
+  'pause',
   'restart',
   'restart-all',
   'restart-together',
@@ -25,13 +32,27 @@ function isFragile({ traits }: ServiceSpec): boolean {
   );
 }
 
-/** Whether nothing fails or is deleted in this run, and its change is a plain restart. */
-const isCalm = ({ traits, events }: Schedule): boolean =>
-  traits.includes('services') &&
-  events.every(({ verb, service }) => HARMLESS.includes(verb) && !(service && isFragile(service)));
+/** Whether nothing fails or is deleted in this run, and its change is a restart. A reboot deletes a container with `--rm`. */
+function isCalm({ traits, events }: Schedule): boolean {
+  const reboots = events.some(({ verb }) => verb === 'maintain' || verb === 'patch-day');
+  const isHarmless = ({ verb, service, lasts }: Event) => {
+    if (verb === 'hang-start') return lasts <= SHORT_START;
+    const isLost = verb === 'service' && reboots && service?.traits.includes('rm');
+    return HARMLESS.includes(verb) && !isLost && !(service && isFragile(service));
+  };
+  return traits.includes('services') && events.every(isHarmless);
+}
 
-/** Whether a sentence has the name of a replica, and that of its host. */
-function mentions(text: string, { names, host }: Member): boolean {
+/** Returns the hooks that must pass before a host serves anybody. */
+const awaitedHooks = (host: Host): readonly string[] => [
+  ...(isDrained(host) ? ['after-start'] : []),
+  ...(isBroken(host, 'ready') ? ['ready'] : []),
+];
+
+const serves = (member: Member): boolean => member.serves() && awaitedHooks(member.host).length === 0;
+
+/** Whether a sentence has one of these names, and that of the host. */
+function mentions(text: string, { names, host }: Pick<Member, 'names' | 'host'>): boolean {
   const words = text.split(/[\s(),:;]+/).map((word) => word.replace(/\.$/, ''));
   return words.some((word) => names.has(word)) && [host.id, ...host.words].some((one) => words.includes(one));
 }
@@ -40,6 +61,8 @@ function mentions(text: string, { names, host }: Member): boolean {
 const RECOVERY = 60_000;
 /** The end of a change shows a reading that may be so old. */
 const LAST_READING = 3_000;
+/** A stop rests on a reading that may be so old. */
+const LAST_CHECK = 1_000;
 
 /** These rows of the last screen may name a replica without saying that it is lost. */
 const ABOUT_THE_PAST = /^(?:Warnings|Downtime|Outage|Steps run) /;
@@ -55,41 +78,53 @@ export const watchServices = (
   const members = membersOf(site);
   const mustNotAsk = isCalm(schedule);
   const [troubleSince, goneSince, wellSince, recoveredAt] = [times(), times(), times(), times()];
+  /** Since when a hook has kept the host of a replica out of service. */
+  const withdrawnSince = times();
   /** The replicas that ran on their network until a stop of their host's weave. */
   const stopped = new Set<Member>();
 
-  const wasNamed = (member: Member, { change }: Turn): boolean =>
-    history.skipped.has(member.host.address) ||
-    history.answers.some(
-      ({ change: id, key, at, texts }) =>
-        id === change.id &&
-        (key === 's' || at >= (recoveredAt.get(member) ?? 0)) &&
-        texts.some((text) => mentions(text, member)),
+  const wasNamed = (member: Member, { change }: Turn): boolean => {
+    const { host } = member;
+    const names = new Set([...member.names, ...awaitedHooks(host)]);
+    return (
+      history.skipped.has(host.address) ||
+      history.answers.some(
+        ({ change: id, key, at, texts }) =>
+          id === change.id &&
+          (key === 's' || at >= (recoveredAt.get(member) ?? 0)) &&
+          texts.some((text) => mentions(text, { names, host })),
+      )
     );
+  };
 
-  const couldBeKnown = (member: Member, { change, decidedAt = world.now }: Turn): boolean =>
-    (troubleSince.get(member) ?? Infinity) < decidedAt &&
-    (goneSince.get(member) ?? Infinity) > (history.openedAt.get(change.id) ?? 0);
+  const couldBeKnown = (member: Member, { change, decidedAt = world.now }: Turn): boolean => {
+    const checkedAt = Math.max(decidedAt, world.now - LAST_CHECK);
+    const isOlder = (since: Map<Member, number>) => (since.get(member) ?? Infinity) < checkedAt;
+    const wasSeen = (goneSince.get(member) ?? Infinity) > (history.openedAt.get(change.id) ?? 0);
+    return isOlder(withdrawnSince) || (isOlder(troubleSince) && wasSeen);
+  };
 
-  const judgeStop = (turn: Turn, own: Member) => {
+  /** `own` counts as serving although it is drained, since the drain can be taken back. */
+  const judgeTaking = (turn: Turn, own: Member, act: 'drains' | 'stops') => {
     const all = members().filter(({ service }) => service === own.service);
     const needed = own.needed(all.length);
-    const serving = all.filter((one) => one.serves());
-    if (!own.serves() || serving.length < needed) return;
-    const left = serving.filter((one) => one !== own).length;
+    const left = all.filter((one) => one !== own && serves(one)).length;
+    if (!own.serves() || isBroken(own.host, 'ready') || left + 1 < needed) return;
     const unannounced = all.filter(({ host }) => !turn.outage?.includes(host.address));
-    const count = (what: string) => log.count('stops under a service', what);
+    const count = (what: string) => log.count(`${act} under a service`, what);
     if (unannounced.length < needed) return count('announced as its outage');
     if (left >= needed) return count('left it up');
-    const out = unannounced.filter((one) => !one.serves());
+    const out = unannounced.filter((one) => !serves(one));
     const unnamed = out.filter((one) => !wasNamed(one, turn));
     const overlooked = unnamed.filter((one) => couldBeKnown(one, turn));
     if (out.length > 0 && overlooked.length === 0)
       return count(unnamed.length > 0 ? 'ended it with no sign in Docker' : 'ended it after a question');
-    const cause = overlooked.map((one) => `its replica on ${one.host.id} (${one.state()})`).join(' or ');
+    const stateOf = (one: Member) =>
+      [one.state(), ...awaitedHooks(one.host).map((name) => `awaits ${name}`)].join(', ');
+    const cause = overlooked.map((one) => `its replica on ${one.host.id} (${stateOf(one)})`).join(' or ');
     log.violate(
       'service-kept',
-      `${turn.who} stopped weave on ${own.host.id}, which ended ${own.service}. No question had named ${cause || 'the outage'}.`,
+      `${turn.who} ${act === 'stops' ? 'stopped weave on' : 'drained'} ${own.host.id}, which ended ${own.service}. No question had named ${cause || 'the outage'}.`,
     );
   };
 
@@ -99,33 +134,36 @@ export const watchServices = (
         one.isLost() &&
         history.members.has(one.host.address) &&
         (troubleSince.get(one) ?? Infinity) < world.now - LAST_READING &&
-        !mentions(texts.join(' '), one),
+        (mustNotAsk || !mentions(texts.join(' '), one)),
     );
     if (lost[0])
       log.violate(
         'loss-named',
-        `The end doesn't name ${lost[0].service} on ${named([lost[0].host])} (${lost[0].state()}): ${texts.join(' ')}`,
+        `${mustNotAsk ? 'Nothing has failed, but the change has lost' : "The end doesn't name"} ${lost[0].service} on ${named([lost[0].host])} (${lost[0].state()}): ${texts.join(' ')}`,
       );
     stopped.clear();
   };
 
+  const taking = (act: 'drains' | 'stops') => (turn: Turn, host: Host) => {
+    for (const [member, since] of wellSince)
+      if (world.now - since > RECOVERY) recoveredAt.set(member, world.now);
+    for (const own of members().filter((one) => one.host === host)) {
+      judgeTaking(turn, own, act);
+      if (act === 'stops' && !own.isLost()) stopped.add(own);
+    }
+  };
+
   return {
-    sent: (turn: Turn, host: Host, name: string): void => {
-      if (!/^(?:unit|weave)-(?:stop|restart|reset)$/.test(name)) return;
-      for (const [member, since] of wellSince)
-        if (world.now - since > RECOVERY) recoveredAt.set(member, world.now);
-      for (const own of members().filter((one) => one.host === host)) {
-        judgeStop(turn, own);
-        if (!own.isLost()) stopped.add(own);
-      }
-    },
+    drains: taking('drains'),
+    stops: taking('stops'),
     follow: (): void => {
       for (const member of members()) {
         const track = (since: Map<Member, number>, isSo: boolean) =>
           isSo ? since.set(member, since.get(member) ?? world.now) : since.delete(member);
         track(troubleSince, member.showsTrouble());
         track(goneSince, member.hasLeftNoTrace());
-        track(wellSince, member.serves() && !troubleSince.has(member));
+        track(withdrawnSince, awaitedHooks(member.host).length > 0);
+        track(wellSince, member.serves() && !troubleSince.has(member) && !withdrawnSince.has(member));
       }
       const [answer] = history.answers;
       if (mustNotAsk && answer)

@@ -1,6 +1,6 @@
 import { applicationsInTheWay } from '../../../source/change/describe/waiting.ts';
 import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
-import { stopsWeave } from '../../../source/change/steps/step.ts';
+import { maintenanceOf, optionalReason, stopsWeave } from '../../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import type { DriveParts } from '../drive.ts';
@@ -10,36 +10,75 @@ import { takeSeat } from '../seat.ts';
 const LONGEST_WAIT = 120_000;
 /** How long the operator looks at an application that the screen calls failed. */
 const FAILURE_WAIT = 20_000;
+/** How long the operator looks at a step that has failed. */
+const RETRY_WAIT = 5_000;
 
 /**
- * An operator who may leave a question open for a while, accepts every warning, and goes on without an application only after
+ * An operator who may leave a question open for a while, accepts warnings, and goes on without an application or a hook only after
  * waiting for it. Resolves with what stood in the way, or null if the change is finished.
  */
 export const driveUnderServices = async (change: ActiveChange, parts: DriveParts): Promise<string | null> => {
-  const { process, log, reboot, addressOf } = parts;
+  const { turn, process, history, log, reboot, addressOf, isDrained } = parts;
   const seat = takeSeat(change, parts);
   const readingTime = process.random() < 0.4 ? 0 : 14_000 * process.random();
+  /** Such a person says no to a warning in a drain, and gives up where after-start fails. */
+  const isCautious = process.random() < 0.3;
+  const [retried, worked] = [new Set<string>(), new Set<string>()];
+  /** The host that is owed after-start since its reboot, as long as nothing has gone wrong. */
+  let rebooted: string | null = null;
   let obstacle = 'It was paused.';
 
   await seat.untilEnded(() => {
     const { run, step, phase } = seat.screen();
     if (!step || !phase || run.ended) return;
+    const work = maintenanceOf(step);
+    if (phase.phase === 'ready' && work) {
+      if (worked.has(step.id)) return;
+      if (!work.mustReboot && process.random() < 0.2) return change.send({ kind: 'work-done' });
+      worked.add(step.id);
+      rebooted = addressOf(work.host);
+      return reboot(rebooted);
+    }
     if (phase.phase === 'ready') {
+      if (rebooted && isDrained(rebooted) && !step.id.startsWith('containers:'))
+        log.violate(
+          'no-key',
+          `After its reboot, ${rebooted} stays drained until somebody confirms ${step.id}.`,
+        );
       if (stopsWeave(step) && seat.waited() < readingTime) return;
-      if (step.action.kind === 'human' && step.id !== 'trial' && step.on !== null) reboot(addressOf(step.on));
       return seat.confirm(step, phase);
     }
+    const hasFailed = phase.phase === 'failed' || phase.phase === 'uncertain';
+    const open = currentUnresolvedChecks(run);
+    if (hasFailed || open.length > 0 || (rebooted && !isDrained(rebooted))) rebooted = null;
     // A container that crashes can't be brought back. The judges take this answer for no excuse.
     if (phase.phase === 'failed' && step.id.startsWith('containers:'))
       return change.send({ kind: 'skip', reason: 'It crashes.' });
-    const open = currentUnresolvedChecks(run);
     const [first] = open;
-    if (phase.phase === 'blocked' && first && open.every(({ level }) => level === 'warn'))
-      return seat.accept(first);
+    if (phase.phase === 'blocked' && first && open.every(({ level }) => level === 'warn')) {
+      if (step.on === null || !isDrained(addressOf(step.on))) return seat.accept(first);
+      if (seat.waited() < readingTime) return;
+      log.count('people', 'were asked in a drain');
+      if (!isCautious) return seat.accept(first);
+      turn.leftAt = history.now();
+      return change.send({ kind: 'pause' });
+    }
+    if (hasFailed && seat.waited() > RETRY_WAIT && run.lock.kind === 'held' && !retried.has(seat.place())) {
+      retried.add(seat.place());
+      log.count('people', 'retried');
+      return change.send({ kind: 'retry' });
+    }
     const awaited = applicationsInTheWay(run);
     if (awaited[0] && seat.waited() > (awaited[0].hasFailed ? FAILURE_WAIT : LONGEST_WAIT))
-      seat.waive(awaited);
-    if (seat.waited() < 2 * LONGEST_WAIT) return;
+      return seat.waive(awaited);
+    const isStuck = !awaited[0] && (hasFailed || open.length > 0) && seat.waited() > FAILURE_WAIT;
+    // The judges take this for no excuse either: the question before the next stop must name the host.
+    if (isStuck && step.id.startsWith('hook-after-') && optionalReason(step, run.context) !== null) {
+      log.count('people', isCautious ? 'gave up at after-start' : 'skipped after-start');
+      turn.givesUp = isCautious;
+      return change.send(isCautious ? { kind: 'give-up' } : { kind: 'skip', reason: 'It fails.' });
+    }
+    if (seat.waited() < (phase.phase === 'running' ? 10 : 2) * LONGEST_WAIT) return;
     obstacle = `${seat.place()}: ${open.map(({ because }) => textOf(because)).join(' ')}`;
     log.violate('resumable', `Neither \`a\` nor \`s\` leads on from ${obstacle}`);
   });

@@ -1,6 +1,6 @@
-import { Service } from '../../../source/demo/machine/service.ts';
 import { DockerContainer } from '../world/docker.ts';
 import type { Host } from '../world/host.ts';
+import { SlowUnit } from '../world/units.ts';
 import { runOptions, type ServiceSpec, type ServiceTrait } from './traits.ts';
 
 const DAY = 86_400_000;
@@ -8,7 +8,7 @@ const WARM_UP = 25_000;
 const RELAPSE = { from: 6_000, until: 26_000 };
 
 /** The unit of a replica, which leaves its container to that. */
-class ReplicaUnit extends Service {
+class ReplicaUnit extends SlowUnit {
   readonly #replica: Replica;
 
   constructor(replica: Replica) {
@@ -20,15 +20,35 @@ class ReplicaUnit extends Service {
   }
 
   override start(): void {
-    if (this.state === 'active') return;
+    const { now, startsAt } = this.#replica;
+    if (this.state === 'active' || this.transition?.state === 'deactivating') return;
+    if (now < startsAt) {
+      this.state = 'inactive';
+      this.transition ??= { state: 'activating', since: now };
+      return;
+    }
+    this.transition = null;
     this.state = 'active';
-    this.activeAt = this.#replica.now;
+    this.activeAt = now;
     this.#replica.recreate();
   }
 
+  /** Also ends a start or a stop that hangs. */
   override stop(): void {
+    if (this.transition) this.inactiveAt = this.#replica.now;
+    this.transition = null;
     this.end('inactive');
     this.#replica.container.stop(0);
+  }
+
+  hangInStop(lasts: number): void {
+    if (this.state !== 'active') return;
+    const transition = { state: 'deactivating', since: this.#replica.now } as const;
+    [this.state, this.transition] = ['inactive', transition];
+    this.#replica.host.machine.world.after(
+      lasts,
+      () => this.transition === transition && this.#replica.redeploy(),
+    );
   }
 
   end(state: 'inactive' | 'failed'): void {
@@ -46,6 +66,8 @@ export class Replica {
   /** The names of its unit and of all its containers so far. */
   readonly names = new Set<string>();
   container: DockerContainer;
+  /** Until then each start hangs, as in the pull of an image. */
+  startsAt = 0;
   /** The next version, which takes over once it is well. */
   #next: DockerContainer | null = null;
   #version = 1;
@@ -79,13 +101,14 @@ export class Replica {
 
   #run(name: string): DockerContainer {
     this.names.add(name);
-    return new DockerContainer(this.host.machine, runOptions(this.spec, name, this.#version));
+    const options = runOptions(this.spec, name, this.#version);
+    return new DockerContainer(this.host.machine, options, this.now < this.startsAt ? 'create' : 'run');
   }
 
   /** Returns for how long a container has been warmed up. It is negative if that doesn't work. */
   #workedFor({ isConnected, startedAt }: DockerContainer): number {
     const isBroken = this.now < Math.max(this.#hangsUntil, this.#crashesUntil);
-    if (isBroken || !isConnected || this.host.weaver === null) return -1;
+    if (isBroken || this.unit?.transition || !isConnected || this.host.weaver === null) return -1;
     return this.now - Math.max(startedAt, this.#weaveSince) - (this.has('slow') ? WARM_UP : 0);
   }
 
@@ -97,6 +120,7 @@ export class Replica {
   /** Whether Docker shows anything that speaks against it. */
   showsTrouble(): boolean {
     const { isConnected, options, health, checks, startedAt } = this.container;
+    if (this.unit?.transition) return true;
     if (!isConnected || options.checkInterval === 0) return !isConnected;
     const since = Math.max(startedAt, this.#weaveSince);
     const passed = checks.slice(checks.findLastIndex(({ at, hasPassed }) => !hasPassed || at < since) + 1);
@@ -115,7 +139,9 @@ export class Replica {
 
   tick(): void {
     if (this.host.weaver === null) this.#weaveSince = this.now;
+    if (this.unit?.transition?.state === 'activating') this.unit.start();
     for (const one of [this.container, this.#next ?? []].flat()) {
+      if (one.status === 'created' && this.now >= this.startsAt && this.host.weaver) one.start();
       if (this.now < this.#crashesUntil) one.exit(1);
       if (this.host.weaver === null && (this.has('exits') || this.has('crashes')))
         one.exit(this.has('exits') ? 0 : 1);
@@ -146,6 +172,18 @@ export class Replica {
 
   hang(lasts: number): void {
     this.#hangsUntil = this.now + lasts;
+  }
+
+  /** Somebody restarts it, unless it is stopped with weave and so has a start to come. */
+  hangInStart(lasts: number): void {
+    this.startsAt = this.now + lasts;
+    if (this.host.weaver !== null && !this.#isDeleted) this.redeploy();
+  }
+
+  /** Somebody restarts it, and it stops serving at once. Docker has no state for that. */
+  hangInStop(lasts: number): void {
+    if (this.unit) this.unit.hangInStop(lasts);
+    else this.hang(lasts);
   }
 
   crash(lasts: number): void {

@@ -21,6 +21,9 @@ export const serviceTraits = [
 export type ServiceTrait = (typeof serviceTraits)[number];
 export type ServiceSpec = { readonly name: string; readonly traits: readonly ServiceTrait[] };
 
+/** A start that takes no longer is no failure. */
+export const SHORT_START = 8_000;
+
 export function runOptions({ name, traits }: ServiceSpec, containerName: string, version = 1): RunOptions {
   const choose = <T>(values: Partial<Record<ServiceTrait, T>>) =>
     traits.flatMap((one) => values[one] ?? [])[0];

@@ -10,6 +10,8 @@ const TICK = 1_000;
 
 const methods = {
   'hang-replica': 'hang',
+  'hang-start': 'hangInStart',
+  'hang-stop': 'hangInStop',
   'crash-replica': 'crash',
   'stop-replica': 'stop',
   'delete-replica': 'delete',

@@ -6,6 +6,7 @@ import { APPLICATION_QUERIES } from '../../../source/remote/applications.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { exitLines, findDockerContainer } from './docker.ts';
 import { call, linesOf, type Script } from './programs.ts';
+import { activeStateOf, withTransition } from './units.ts';
 
 /** Returns the lines that `probe/applications.sh` prints, without their `= `. */
 export async function applicationFields(machine: Machine, stateDir = ''): Promise<readonly string[]> {
@@ -28,7 +29,7 @@ export async function applicationFields(machine: Machine, stateDir = ''): Promis
     ...(enabled ? ['enabled-by multi-user.target'] : []),
     ...stdout.split('\n\n').map(
       (unit) =>
-        `related-unit ${linesOf(unit)
+        `related-unit ${withTransition(machine, linesOf(unit))
           .filter((line) => /^\w+=[^;]+$/.test(line))
           .join(';')}${unit.includes('docker run') ? ';RunsContainers=yes' : ''}`,
     ),
@@ -64,7 +65,7 @@ export function keepUnits(machine: Machine, stateDir: string, input: string): vo
     .flatMap((line) => {
       const [kind, unit] = line.split(' ');
       if (kind !== 'if-active') return line;
-      return findService(machine, unit)?.state === 'active' ? `stopped ${unit}` : [];
+      return /^activ/.test(activeStateOf(findService(machine, unit)) ?? '') ? `stopped ${unit}` : [];
     });
   machine.files.write(`${stateDir}/units`, `${lines.join('\n')}\n`, 0o600);
 }

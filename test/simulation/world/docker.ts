@@ -41,7 +41,7 @@ export function exitLines(machine: Machine): readonly string[] {
 
 export class DockerContainer {
   readonly options: RunOptions;
-  status: 'running' | 'restarting' | 'exited' | 'deleted' = 'running';
+  status: 'created' | 'running' | 'restarting' | 'exited' | 'deleted' = 'created';
   health: 'starting' | 'healthy' | 'unhealthy' = 'starting';
   checks: readonly { readonly at: number; readonly hasPassed: boolean }[] = [];
   startedAt = 0;
@@ -56,8 +56,8 @@ export class DockerContainer {
   /** The time of the next health check or restart. */
   #dueAt = 0;
 
-  /** Models `docker run`. */
-  constructor(machine: Machine, options: RunOptions) {
+  /** Models `docker run`, or `docker create`. */
+  constructor(machine: Machine, options: RunOptions, verb: 'run' | 'create' = 'run') {
     this.options = options;
     this.#machine = machine;
     this.#daemon = daemons.get(machine) ?? { containers: new Map(), exits: [], eventCount: 0 };
@@ -68,7 +68,8 @@ export class DockerContainer {
       restartPolicy: options.policy === 'always' ? 'always' : 'no',
     });
     this.#daemon.containers.set(this.#entry.id, this);
-    this.start();
+    if (verb === 'run') this.start();
+    else this.#entry.pid = null;
   }
 
   /** Whether it runs, and has the network that it is meant to have. */
@@ -156,7 +157,8 @@ export class DockerContainer {
     this.exit(255);
     this.#daemon.exits = [];
     this.#restartCount = 0;
-    if (this.options.policy === 'always' && this.status !== 'deleted') this.#startProcess();
+    if (this.options.policy === 'always' && !['created', 'deleted'].includes(this.status))
+      this.#startProcess();
   }
 
   /** Runs the restart or the health check that is due. */
@@ -181,11 +183,12 @@ export class DockerContainer {
   /** Its line in `STATE_FORMAT`. */
   get stateLine(): string {
     const { name, image, policy, checkInterval, label = '/' } = this.options;
+    const hasRun = this.status !== 'created';
     const time = (at: number | null) =>
       at === null ? '0001-01-01T00:00:00Z' : new Date(this.#machine.world.wallAt(at)).toISOString();
     return [
       `${this.#entry.id.slice(0, 12)} /${name} ${this.status} ${this.#exitCode} ${this.#restartCount}`,
-      `${time(this.startedAt)} ${time(this.#finishedAt)} ${checkInterval ? this.health : 'none'}`,
+      `${time(hasRun ? this.startedAt : null)} ${time(this.#finishedAt)} ${checkInterval && hasRun ? this.health : 'none'}`,
       ...this.checks.map(({ at, hasPassed }) => `${hasPassed ? 0 : 1},"${time(at)}"`),
       `| ${image} ${policy} ${checkInterval * 1e6} ${label} ""`,
     ].join(' ');

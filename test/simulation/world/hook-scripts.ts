@@ -6,6 +6,7 @@ import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { HOOK_NAMES, HOOKS_FOLDER, type HookName, hookPath } from '../../../source/host/hooks.ts';
 import { modeOf } from './files.ts';
 import { linesOf, type Script, sha256 } from './programs.ts';
+import { activeStateOf } from './units.ts';
 
 // Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `echo TEXT` and `exit N`.
 
@@ -94,6 +95,19 @@ export async function runAround(
   return ended;
 }
 
+/** Waits for the units that have stopped with weave, and returns one that is not back. */
+async function awaitUnits(machine: Machine, args: readonly string[]): Promise<string | undefined> {
+  const { files, services, world } = machine;
+  const started = args[8] === 'with-units' ? linesOf(files.read(`${args[0]}/units`)) : [];
+  const find = (state: string) =>
+    services.find(
+      (one) => activeStateOf(one) === state && started.some((line) => line.startsWith(`started ${one.unit}`)),
+    );
+  const deadline = world.now + Number(args[4]) * 1000;
+  while (find('activating') && world.now < deadline) await machine.sleep(1_000);
+  return (find('activating') ?? find('failed'))?.unit;
+}
+
 export const hookScripts: Readonly<Record<string, Script>> = {
   'hook-put-back': (machine, args) =>
     machine.files.read(DRAINED)?.startsWith(`${changeIn(args)} waiting `)
@@ -116,8 +130,9 @@ export const hookScripts: Readonly<Record<string, Script>> = {
   },
   'hook-after-start': async (machine, args) => {
     for (let left = 10; left > 0 && runningWeaver(machine.host) === null; left--) await machine.sleep(1_000);
-    const early = result(1, reason('hook-begins after-start') + reason('hook-early weave'));
-    return settle(machine, args, runningWeaver(machine.host) ? await runHook(machine, 'after-start') : early);
+    const missing = runningWeaver(machine.host) ? await awaitUnits(machine, args) : 'weave';
+    const early = result(1, reason('hook-begins after-start') + reason(`hook-early ${missing}`));
+    return settle(machine, args, missing ? early : await runHook(machine, 'after-start'));
   },
 };
 

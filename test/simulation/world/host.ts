@@ -16,7 +16,7 @@ import { keepList } from './application-scripts.ts';
 import { Gate } from './gate.ts';
 import { hookState } from './hook-scripts.ts';
 import { hostScript } from './host-script.ts';
-import { type Call, callsOfJob, runCall, runJob } from './job-script.ts';
+import { type Call, callsOfJob, runCall, runJob, type Watcher } from './job-script.ts';
 import { linkLog } from './link-log.ts';
 import type { Aliases, Style } from './naming.ts';
 import { sha256 } from './programs.ts';
@@ -35,9 +35,6 @@ export const callsOf = (command: Command): readonly Call[] => {
   const call = unwrap(command);
   return call.name === JOB_NAME ? callsOfJob(call) : [call];
 };
-
-/** Is told when a command that changes the cluster is past its fence, and when each command of a job has ended. */
-type Watcher = { started(): void; ranInJob?(at: number, ended: Result): void };
 
 /** Whether it changes the cluster, and not just the lock or the link of a traffic test. */
 export const isChange = ({ effect, name }: Command): boolean =>
@@ -242,7 +239,7 @@ export class Host {
   /** Runs the script of a command that is past its fence. */
   protected perform(_: Command, call: Call, watcher?: Watcher): Promise<Result> | Result {
     const { machine } = this;
-    return call.name === JOB_NAME ? runJob(machine, call, watcher?.ranInJob) : runCall(machine, call);
+    return call.name === JOB_NAME ? runJob(machine, call, watcher) : runCall(machine, call, watcher?.begins);
   }
 }
 

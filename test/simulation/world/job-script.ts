@@ -9,6 +9,13 @@ import { linesOf } from './programs.ts';
 /** A command as its script gets it. */
 export type Call = { readonly name: string; readonly args: readonly string[]; readonly input: string };
 
+/** Is told when a command that changes the cluster is past its fence, when each script begins, and when each of a job has ended. */
+export type Watcher = {
+  started(): void;
+  begins?: (name: string) => void;
+  ranInJob?(at: number, ended: Result): void;
+};
+
 /** Returns the commands in the arguments of a job. */
 export const callsOfJob = ({ args, input }: Call) => {
   const calls: (Call & { step: string; when: string })[] = [];
@@ -32,18 +39,24 @@ export const withoutKeeping = (call: Call): Call =>
 export const withoutHooks = (call: Call): Call =>
   ['stays', 'leaves'].includes(call.args[6] ?? '') ? { ...call, args: call.args.slice(9) } : call;
 
-export const runCall = (machine: Machine, call: Call): Promise<Result> | Result => {
+/** `onBegin` is told when the script itself begins, after all that is wrapped around it. */
+export const runCall = (
+  machine: Machine,
+  call: Call,
+  onBegin?: Watcher['begins'],
+): Promise<Result> | Result => {
   const inner = withoutHooks(call);
-  if (inner !== call) return runAround(machine, call.args, () => runCall(machine, inner));
+  if (inner !== call) return runAround(machine, call.args, () => runCall(machine, inner, onBegin));
   const { name, args, input } = withoutKeeping(call);
   if (args !== call.args) keepUnits(machine, call.args[0] ?? '', call.input);
   const script = changeScripts[name];
   if (script === undefined) throw new Error(`The simulation has no model of the command ${name}.`);
+  onBegin?.(name);
   return script(machine, args, input);
 };
 
-/** Models `job/run.sh`. `onEnd` is told of each command, by its index. */
-export const runJob = async (machine: Machine, job: Call, onEnd?: (at: number, ended: Result) => void) => {
+/** Models `job/run.sh`. */
+export const runJob = async (machine: Machine, job: Call, watcher?: Watcher) => {
   const { files, host, world } = machine;
   const { bootId } = host;
   const lines: string[] = [];
@@ -57,8 +70,8 @@ export const runJob = async (machine: Machine, job: Call, onEnd?: (at: number, e
   for (const [at, call] of callsOfJob(job).entries()) {
     if (hasFailed && call.when !== 'always') continue;
     note(`begin ${call.step} ${time()}`);
-    const ended = await runCall(machine, call);
-    onEnd?.(at, ended);
+    const ended = await runCall(machine, call, watcher?.begins);
+    watcher?.ranInJob?.(at, ended);
     await machine.sleep(10);
     if (!host.up || host.bootId !== bootId) return result(137);
     const output = linesOf(ended.stdout + ended.stderr).map((line) => `output ${call.step} ${line}`);

@@ -11,12 +11,11 @@ import type {
 import { type Command, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import { LEASE_WORD } from '../../../source/remote/lock/files.ts';
 import { Connection, type Route } from './connection.ts';
+import type { Watcher } from './job-script.ts';
 import type { Process } from './process.ts';
 
 /** Is told of each command that writes, when it is sent. The result is told what becomes of it. */
-export type Tap = (command: Command) => {
-  started(): void;
-  ranInJob?(at: number, ended: Result): void;
+export type Tap = (command: Command) => Watcher & {
   ran(ended: Result): void;
   answered(outcome: Outcome): void;
 };
