@@ -32,12 +32,12 @@ function isFragile({ traits }: ServiceSpec): boolean {
   );
 }
 
-/** Whether nothing fails or is deleted in this run, and its change is a restart. A reboot deletes a container with `--rm`. */
+/** Whether nothing fails or is deleted in this run, and its change is a restart. A reboot deletes what has `--rm`, even a job. */
 function isCalm({ traits, events }: Schedule): boolean {
   const reboots = events.some(({ verb }) => verb === 'maintain' || verb === 'patch-day');
   const isHarmless = ({ verb, service, lasts }: Event) => {
     if (verb === 'hang-start') return lasts <= SHORT_START;
-    const isLost = verb === 'service' && reboots && service?.traits.includes('rm');
+    const isLost = reboots && service?.traits.includes('rm');
     return HARMLESS.includes(verb) && !isLost && !(service && isFragile(service));
   };
   return traits.includes('services') && events.every(isHarmless);
