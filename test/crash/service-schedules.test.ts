@@ -34,6 +34,11 @@ const schedules = {
   'hangs in the start of its unit': [3, 'majority:unit', '1s hang-start kv h3 900s; 20s restart anna h2'],
   'hangs in the stop of its unit': [3, 'majority:unit', '1s hang-stop kv h3 900s; 20s restart anna h2'],
   'was created, and never started': [3, 'majority:policy', '1s hang-start kv h3 900s; 20s restart anna h2'],
+  'is created a few seconds before its start': [
+    3,
+    'majority',
+    '19s hang-start kv h3 8s; 20s restart anna h2',
+  ],
   'starts for a few seconds': [3, 'majority:unit', '19s hang-start kv h3 8s; 20s restart anna h2'],
 };
 

@@ -48,6 +48,7 @@ export class DockerContainer {
   readonly #machine: Machine;
   readonly #daemon: Daemon;
   readonly #entry: Container;
+  readonly #createdAt: number;
   #finishedAt: number | null = null;
   #exitCode = 0;
   #restartCount = 0;
@@ -60,6 +61,7 @@ export class DockerContainer {
   constructor(machine: Machine, options: RunOptions, verb: 'run' | 'create' = 'run') {
     this.options = options;
     this.#machine = machine;
+    this.#createdAt = machine.world.now;
     this.#daemon = daemons.get(machine) ?? { containers: new Map(), exits: [], eventCount: 0 };
     daemons.set(machine, this.#daemon);
     this.#entry = createContainer(machine.world, machine.host, {
@@ -188,7 +190,7 @@ export class DockerContainer {
       at === null ? '0001-01-01T00:00:00Z' : new Date(this.#machine.world.wallAt(at)).toISOString();
     return [
       `${this.#entry.id.slice(0, 12)} /${name} ${this.status} ${this.#exitCode} ${this.#restartCount}`,
-      `${time(hasRun ? this.startedAt : null)} ${time(this.#finishedAt)} ${checkInterval && hasRun ? this.health : 'none'}`,
+      `${time(hasRun ? this.startedAt : null)} ${time(hasRun ? this.#finishedAt : this.#createdAt)} ${checkInterval && hasRun ? this.health : 'none'}`,
       ...this.checks.map(({ at, hasPassed }) => `${hasPassed ? 0 : 1},"${time(at)}"`),
       `| ${image} ${policy} ${checkInterval * 1e6} ${label} ""`,
     ].join(' ');
