@@ -1,4 +1,5 @@
 import type { Result } from '../../../source/demo/programs/command.ts';
+import { hookPath } from '../../../source/host/hooks.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import type { Log } from '../log.ts';
 import type { Host } from '../world/host.ts';
@@ -41,6 +42,8 @@ const LEASE = 10_000;
 /** Judges each changing command when it is sent, when it starts on its host, and when it has run. */
 export const commandJudge = (hosts: readonly Host[], history: History, log: Log) => {
   const reclaimed = history.rmpeerHosts;
+  /** What puts a host back into service after a maintenance. The confirmed stop covers each once, whoever resumes. */
+  const covered = new Set<string>();
 
   const judgeRmpeer = (what: string, peerName: string, { wish }: Change): void => {
     const meant = hosts.filter(
@@ -69,7 +72,16 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     );
     if (!isDrain && !isPutBack) turn.permits = turn.permits.filter((one) => one !== permit);
     if (isDrain) turn.drained = [...(turn.drained ?? []), host];
-    if (isPutBack ? !turn.drained?.includes(host) : !permit)
+    const isCovered = covered.delete(`${change.id} ${host.id} ${name}`);
+    if (
+      permit &&
+      turn.mayStayStopped &&
+      name.endsWith('-stop') &&
+      host.machine.files.has(hookPath('after-start'))
+    )
+      for (const later of ['weave-restore', 'hook-after-start'])
+        covered.add(`${change.id} ${host.id} ${later}`);
+    if (isPutBack ? !turn.drained?.includes(host) : !permit && !isCovered)
       log.violate('confirmed', `${what} was sent without a confirmation of its own.`);
     if (turn.objections.length > 0)
       log.violate('checked', `${what} was sent despite: ${turn.objections.join(' ')}`);
@@ -95,7 +107,8 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
           log.violate('one-change', `${what} started while ${other.kind} ${other.id} was in flight.`);
         if (name === 'weave-rmpeer') judgeRmpeer(what, args[5] ?? '', change);
         isFirst = !history.inFlight.has(change.id);
-        history.started(change);
+        // A host takes a drain back by itself, so that leaves nothing to resume.
+        if (!isDrain && !isPutBack) history.started(change);
         if (name.endsWith('-stop')) history.stopped.set(host, host.machine.host.weaver);
       },
       ran: ({ stdout, code }: Result) => {
