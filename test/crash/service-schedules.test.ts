@@ -56,7 +56,7 @@ const ONE = '20s restart anna h2';
 const withHooks = {
   'a replica fails during a drain': [`${ONE}; seen:drain#1+2s hang-replica kv h3 900s`, 'accepts: '],
   'ready fails during a drain': [`${ONE}; seen:drain#1+2s break-ready h3 60s`, 'sees finished'],
-  'after-start is skipped': [`1s break-after-start h1 400s; ${ALL}`, 'accepts: '],
+  'after-start is skipped': [`1s break-after-start h1 400s; ${ALL}`, 'sees finished'],
   'after-start fails to the end': [`1s break-after-start h2 200s; ${ONE}`, 'sees hook-after-start failed'],
   'after-start is deleted in a maintenance': [
     '20s maintain anna h2; ran:unit-stop#1 delete-after-start h2',
@@ -64,7 +64,7 @@ const withHooks = {
   ],
   'a unit takes four minutes to start, without a console': [
     `${ONE}; ran:unit-stop#1 hang-start kv h2 240s; ran:unit-stop#1 crash anna`,
-    'hook-after-start with exit code 0',
+    'hook-after-start with exit code 1',
   ],
   'the console is killed in a drain': [`${ONE}; seen:drain#1+2s crash anna`, 'h2 begins its drain'],
   'the change is paused in a drain': [`${ONE}; seen:drain#1+2s pause anna`, 'sees paused'],
@@ -75,7 +75,7 @@ it.each(Object.entries(withHooks))(
   'keeps a service, and names each drained host, if %s',
   async (_, [events, line]) => {
     const { violation, lines } = await playSchedule(
-      parseSchedule(`seed 3 peers 3 spares 0 services; ${KV}; ${events}`),
+      parseSchedule(`seed 1 peers 3 spares 0 services; ${KV}; ${events}`),
     );
     expect(violation).toBeNull();
     expect(lines.join('\n')).toContain(line);

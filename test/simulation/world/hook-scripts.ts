@@ -95,17 +95,48 @@ export async function runAround(
   return ended;
 }
 
-/** Waits for the units that have stopped with weave, and returns one that is not back. */
-async function awaitUnits(machine: Machine, args: readonly string[]): Promise<string | undefined> {
-  const { files, services, world } = machine;
+/** Models `look` of `after-start.sh`: the reason that names what is not back, or null. */
+function whyNotBack(machine: Machine, args: readonly string[]): string | null {
+  const { files, services, host, unit } = machine;
+  if (runningWeaver(host) === null) return `hook-${unit.active === 'failed' ? 'early' : 'late'} weave`;
   const started = args[8] === 'with-units' ? linesOf(files.read(`${args[0]}/units`)) : [];
-  const find = (state: string) =>
-    services.find(
-      (one) => activeStateOf(one) === state && started.some((line) => line.startsWith(`started ${one.unit}`)),
+  for (const one of services.filter(({ unit }) =>
+    started.some((line) => line.startsWith(`started ${unit}`)),
+  )) {
+    if (activeStateOf(one) === 'activating') return `hook-late ${one.unit}`;
+    if (one.state === 'failed') return `hook-early ${one.unit}`;
+  }
+  return null;
+}
+
+async function runAfterStart(machine: Machine, args: readonly string[]): Promise<Result> {
+  const { files, world, host } = machine;
+  const { bootId } = host;
+  const isAlive = () => host.up && host.bootId === bootId;
+  const isLate = () => whyNotBack(machine, args)?.startsWith('hook-late');
+  const runIfBack = async () => {
+    const why = whyNotBack(machine, args);
+    return settle(
+      machine,
+      args,
+      why
+        ? result(1, reason('hook-begins after-start') + reason(why))
+        : await runHook(machine, 'after-start'),
     );
+  };
   const deadline = world.now + Number(args[4]) * 1000;
-  while (find('activating') && world.now < deadline) await machine.sleep(1_000);
-  return (find('activating') ?? find('failed'))?.unit;
+  while (isAlive() && isLate() && world.now < deadline) await machine.sleep(1_000);
+  if (!isAlive()) return result(137);
+  const waitsOn = isLate();
+  const ended = await runIfBack();
+  const debt = files.read(OWED);
+  const watch = () => {
+    if (!isAlive() || files.read(OWED) !== debt) return;
+    if (isLate()) world.after(2_000, watch);
+    else void runIfBack();
+  };
+  if (waitsOn) world.after(2_000, watch);
+  return ended;
 }
 
 export const hookScripts: Readonly<Record<string, Script>> = {
@@ -128,12 +159,7 @@ export const hookScripts: Readonly<Record<string, Script>> = {
     world.after(1_000, watch);
     return ended;
   },
-  'hook-after-start': async (machine, args) => {
-    for (let left = 10; left > 0 && runningWeaver(machine.host) === null; left--) await machine.sleep(1_000);
-    const missing = runningWeaver(machine.host) ? await awaitUnits(machine, args) : 'weave';
-    const early = result(1, reason('hook-begins after-start') + reason(`hook-early ${missing}`));
-    return settle(machine, args, missing ? early : await runHook(machine, 'after-start'));
-  },
+  'hook-after-start': runAfterStart,
 };
 
 /** Returns the lines that `probe/hooks.sh` prints, without their `= `. */
