@@ -96,6 +96,8 @@ export const changeState = defineState({
   unchangedSteps: listField('unchanged'),
   /** The last of the steps whose commands were sent at once, ahead of their turn. */
   lastStepOfBatch: textField('batch'),
+  /** Set once the units of a new cluster were seen to prime it. */
+  primedByUnits: flagField('primed-by-units'),
   /** The weave versions that the restarted peers will start with. */
   nextVersions: listField('versions'),
   /** Set once a person has chosen the procedure's rollback. */

@@ -107,6 +107,8 @@ export const REASONS = {
     'no-nsenter': 'The host has no nsenter (util-linux), so the MTU is unchanged. Install it first.',
     'no-curl': 'The host has no curl, and no container of weave that has one. Install curl.',
     'prime-waits': 'weave prime waits for more peers, and continues in the background.',
+    'start-goes-on': 'The unit is still starting, and continues in the background.',
+    'stop-overtaken': 'The unit stops, and a timer or another unit that needs it starts it again.',
     'download-failed': 'The download failed, and nothing was installed: %s',
     'pull-stalled': 'The registry sent nothing for %s seconds.',
     'script-unwritten': 'The new weave script could not be written, and was not installed: %s',

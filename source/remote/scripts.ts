@@ -38,6 +38,7 @@ import libRequestReport from './scripts/lib/request-report.sh' with { type: 'tex
 import libReset from './scripts/lib/reset.sh' with { type: 'text' };
 import libRules from './scripts/lib/rules.awk' with { type: 'text' };
 import libStartUnits from './scripts/lib/start-units.sh' with { type: 'text' };
+import libStopUnit from './scripts/lib/stop-unit.sh' with { type: 'text' };
 import libTimeLimit from './scripts/lib/time-limit.sh' with { type: 'text' };
 import libTombstones from './scripts/lib/tombstones.sh' with { type: 'text' };
 import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text' };
@@ -104,6 +105,7 @@ import scriptPlace from './scripts/upgrade/script-place.sh' with { type: 'text' 
 import scriptPreview from './scripts/upgrade/script-preview.sh' with { type: 'text' };
 import scriptSwap from './scripts/upgrade/script-swap.sh' with { type: 'text' };
 import bridgeMtu from './scripts/weave/bridge-mtu.sh' with { type: 'text' };
+import unitFirstStart from './scripts/weave/first-start.sh' with { type: 'text' };
 import weaveKeepAdded from './scripts/weave/keep-added.sh' with { type: 'text' };
 import weaveKeepUnits from './scripts/weave/keep-units.sh' with { type: 'text' };
 import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
@@ -114,6 +116,7 @@ import weaveRevive from './scripts/weave/revive.sh' with { type: 'text' };
 import weaveRmpeer from './scripts/weave/rmpeer.sh' with { type: 'text' };
 import weave from './scripts/weave/run.sh' with { type: 'text' };
 import weaveStop from './scripts/weave/stop.sh' with { type: 'text' };
+import unitStop from './scripts/weave/stop-unit.sh' with { type: 'text' };
 import unitTakeOver from './scripts/weave/take-over.sh' with { type: 'text' };
 import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 
@@ -146,6 +149,7 @@ const includes = {
   'lib/request-report.sh': libRequestReport,
   'lib/reset.sh': libReset,
   'lib/rules.awk': libRules,
+  'lib/stop-unit.sh': libStopUnit,
   'lib/time-limit.sh': libTimeLimit,
   'lib/within.sh': libWithin,
   'lib/tombstones.sh': libTombstones,
@@ -234,6 +238,8 @@ export const scripts = {
   tombstoneRemove: assemble(tombstoneRemove),
   trace: assemble(trace),
   traffic: assemble(traffic),
+  unitFirstStart: assemble(unitFirstStart),
+  unitStop: assemble(unitStop),
   unitTakeOver: assemble(unitTakeOver),
   unitWrite: assemble(unitWrite),
   weaveKeepUnits: assemble(weaveKeepUnits),

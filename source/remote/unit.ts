@@ -3,6 +3,7 @@ import { needsOfUnit, pathOnHost } from '../cluster/host-layout.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { quote } from './quote.ts';
+import { scripts } from './scripts.ts';
 
 /** Returns the full name of a unit: `weave` becomes `weave.service`. */
 export const unitName = (unit: string): string =>
@@ -28,6 +29,12 @@ const systemctl =
 export const unitEnableNow = (peer: HostConfig, targets: readonly string[] = []): Command<'changes'> =>
   systemctl('unit-enable-now', ['enable', '--now'], 300_000, PAST_START_LIMIT)(peer, targets);
 
+/** Builds the same for a host of a new cluster. The command may end while the unit still waits for other peers. */
+export const unitFirstStart = (peer: HostConfig): Command<'changes'> => ({
+  ...unitEnableNow(peer),
+  script: scripts.unitFirstStart,
+});
+
 /** Builds `systemctl enable`: weave starts at boot, but not now. */
 export const unitEnable = systemctl('unit-enable', ['enable'], 30_000);
 
@@ -41,7 +48,7 @@ export const unitRestart = systemctl('unit-restart', ['restart'], 300_000, PAST_
 export const unitDisable = systemctl('unit-disable', ['disable'], 30_000);
 
 /** Builds `systemctl stop`. The unit runs `weave stop`, which can take 46 s if weave's process is dead already. */
-export const unitStop = systemctl('unit-stop', ['stop'], 120_000);
+export const unitStop = systemctl('unit-stop', ['stop'], 120_000, scripts.unitStop);
 
 /** Returns the text of the unit from the Weave Net guide for uniform fixed clusters, with the paths of this host. */
 export const guideUnit = (

@@ -3,7 +3,7 @@ import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { downloadUrl, type Release } from '../../host/release.ts';
-import { unitName } from '../../remote/unit.ts';
+import { unitFirstStart, unitName } from '../../remote/unit.ts';
 import type { ScriptSource } from '../../remote/upgrade.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import {
@@ -51,7 +51,8 @@ import {
 import { fullMesh } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import { block, warn } from '../checks/result.ts';
-import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
+import { capturePriming, hasFinishedStart, startsOrAwaitsQuorum } from '../checks/service/first-start.ts';
+import { unitCanBeEnabled, unitLoaded } from '../checks/service/service.ts';
 import { scriptWorks, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
@@ -61,7 +62,16 @@ import { installWeave } from '../steps/install-weave.ts';
 import { entriesForCreation } from '../steps/peer-entries.ts';
 import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
-import { checkStep, finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
+import {
+  asBatch,
+  checkStep,
+  finalCheck,
+  hostAddresses,
+  preCheck,
+  requireHost,
+  type Step,
+  step,
+} from '../steps/step.ts';
 import { undoByHand } from '../steps/undo.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
@@ -135,10 +145,11 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
     }),
     steps: (saved) => {
       // The steps are built again once the pre-check has saved these values. Until then, the defaults apply.
-      const { absentPeers: away = [], peerList = ids, copySource } = changeState.read(saved);
+      const { absentPeers: away = [], peerList = ids, copySource, primedByUnits } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
       const from = resolveCopySource(copySource, ids);
       const hostToPrime = present[0] ?? ids[0];
+      const starts = members.map((host) => firstStartStep(host, ids));
       return [
         preCheck({
           why: 'No host may have weave data yet, and all must reach each other.',
@@ -182,8 +193,9 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             ...ifLeftOut(host.address),
           }),
         ),
-        ...members.map((host) => firstStartStep(host, ids)),
-        waitForLinksStep(ids, present, network.results),
+        // systemd ends the first start if the others take too long.
+        ...(primedByUnits ? asBatch('starts', starts) : starts),
+        waitForLinksStep(ids, present, network.results, members),
         ...members.filter(({ address }) => address === hostToPrime).map((host) => firstPrimeStep(host, ids)),
         finalCheck({
           why: 'Weave itself needs no quorum after this.',
@@ -222,7 +234,7 @@ const ifLeftOut = (id: HostAddress) => ({
 /** Returns the step that enables and starts weave on a host of the new cluster. */
 const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => {
   const id = host.address;
-  const start = startWeaveFields(host);
+  const start = startWeaveFields(host, () => unitFirstStart(host));
   return step({
     ...start,
     id: `start:${id}`,
@@ -247,7 +259,10 @@ const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => 
       hasNoOldWeaveData(id),
       noRingYet(ids),
     ],
-    postconditions: [unitRuns(id), weaveAnswers(id)],
+    postconditions: [startsOrAwaitsQuorum(id), weaveAnswers(id)],
+    // The start may go on after its command, and may pull images.
+    wait: { ...start.wait, timeout: 300_000 },
+    saveState: (context) => capturePriming(context, id, ids),
     undo: undoByHand(
       msg`On ${hostRef(id)}: ${shellRef(`systemctl disable --now ${unitName(host.unit)}`)}, then ${shellRef('weave reset --force')}.`,
     ),
@@ -262,6 +277,7 @@ const waitForLinksStep = (
   ids: readonly HostAddress[],
   present: readonly HostAddress[],
   networkChecks: readonly Check[],
+  members: readonly HostConfig[],
 ): Step =>
   checkStep({
     id: 'linked',
@@ -270,7 +286,7 @@ const waitForLinksStep = (
     preconditions: [
       hostsReachable(present),
       combineChecks('all-run', 'Weave runs on every host and starts at boot', (context) =>
-        readableHosts(context, ids).map((id) => unitRuns(id)),
+        readableHosts(context, ids).map((id) => hasFinishedStart(requireHost(members, id), context)),
       ),
       allPeersAnswer(ids),
       startedWithAllPeers(ids),

@@ -3,7 +3,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { keepList } from '../../../source/remote/lock/swap.ts';
 import { keepingAdditions, keepingUnits, restoreApplications } from '../../../source/remote/restore.ts';
-import { unitEnableNow, unitRestart, unitStart, unitStop } from '../../../source/remote/unit.ts';
+import {
+  unitEnableNow,
+  unitFirstStart,
+  unitRestart,
+  unitStart,
+  unitStop,
+} from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
 
@@ -34,11 +40,37 @@ it.each([
   ['start', unitStart],
   ['restart', unitRestart],
   ['enable --now', unitEnableNow],
+  ['enable --now', unitFirstStart],
 ])("a confirmed %s first clears the unit's start limit", (verb, command) => {
   const { run, peer } = openHost();
   expect(run(command(peer)).stdout).toBe(
     `systemctl reset-failed -- weave.service\nsystemctl ${verb} -- weave.service\n`,
   );
+});
+
+it.each([
+  ['counts if it has begun', 'Job for weave.service canceled.', 'deactivating', 0, 1],
+  ['is repeated if weave still runs', 'Job for weave.service canceled.', 'active', 1, 5],
+  ['fails at once for any other reason', 'Access denied', 'deactivating', 1, 1],
+])('a stop that systemd ends %s', (_, error, state, status, tries) => {
+  const { run, peer } = openHost({
+    systemctl: `case $1 in show) echo ActiveState=${state} ;; *) echo "$*"; echo '${error}' >&2; exit 1 ;; esac`,
+  });
+  expect(run(unitStop(peer))).toEqual({ status, stdout: 'stop -- weave.service\n'.repeat(tries) });
+});
+
+it.each([
+  ["doesn't wait for a unit that is starting", 'activating', 0, 1],
+  ['waits on while its job is queued, and fails with it', 'inactive', 1, 2],
+])('the first start %s', (_, state, status, tries) => {
+  const { run, peer } = openHost({
+    systemctl: `[ $1 != show ] || echo ActiveState=${state}`,
+    timeout: 'echo "$*"; [ ! -e {}/tried ] || exit 1; : >{}/tried; exit 124',
+  });
+  expect(run(unitFirstStart(peer))).toEqual({
+    status,
+    stdout: '8 systemctl enable --now -- weave.service\n'.repeat(tries),
+  });
 });
 
 it('notes only the units that run at the stop, beside the added names', () => {

@@ -11,10 +11,11 @@ import { primeElectors } from '../../../cluster/members/queries.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { hasFault, hasRing, ipamPhase } from '../../../weave/peer-report.ts';
+import { changeState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check, mandatoryCheck } from '../check.ts';
 import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
-import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { type CheckIssue, inconclusive, pass, warn } from '../result.ts';
 import { sameRing, unownedAddressesIssue } from './addresses.ts';
 
 // Checks for `weave prime`, in which a quorum of peers agrees on the first ring. Two groups that each reach a quorum
@@ -36,7 +37,12 @@ export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Checks that no peer has a ring of allocated addresses yet. Otherwise prime would make a second cluster beside it. */
+const isPrimedByUnits = ({ saved }: CheckContext): boolean => changeState.read(saved).primedByUnits === true;
+
+/**
+ * Checks that no peer has a ring of allocated addresses yet, other than from the units that this change has started.
+ * Otherwise prime would make a second cluster beside it.
+ */
 export const noRingYet = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
     const reports = answeringPeerReports(context, ids);
@@ -54,6 +60,7 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
       return areAllNamesKnown;
     });
     if (outsiders.length === 0) {
+      if (isPrimedByUnits(context)) return pass('The units have primed the cluster');
       const advice = 'Reset weave there first.';
       return msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. ${advice}`;
     }
@@ -63,7 +70,8 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */
 export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
-  reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports) => {
+  reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports, context) => {
+    if (isPrimedByUnits(context)) return pass('The units prime the cluster');
     const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
     return busy.length === 0 ? null : msg`${hostsWithVerb(busy, 'was', 'were')} primed already.`;
   });

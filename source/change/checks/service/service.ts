@@ -1,6 +1,7 @@
-import { endSentence } from '../../../base/text/formatting.ts';
+import { endSentence, listNames } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { knownValue } from '../../../host/facts/known.ts';
+import { findStarters } from '../../../host/applications/starters.ts';
 import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { isHalfStarted } from '../../../host/peer-state.ts';
@@ -129,7 +130,13 @@ export const weaveStopped = (id: HostAddress): Check => {
   const title = msg`Weave is stopped on ${hostRef(id)}`;
   return unitAndContainerCheck(id, 'stopped', title, ({ active, container }, context) => {
     if (isWeaveStopped(context, id)) return null;
-    return msg`Weave on ${hostRef(id)} is not stopped: the unit is ${active}, the container ${container}.`;
+    const applications = lookUpHost(context, id).facts?.applications;
+    const starters = applications?.known
+      ? findStarters(applications.value, 'pause').map(({ name }) => name)
+      : [];
+    const because = msg`Weave on ${hostRef(id)} is not stopped: the unit is ${active}, the container ${container}.`;
+    if (starters.length === 0) return because;
+    return msg`${because} It is started by ${listNames(starters)}. Stop that first, and start it again after the change.`;
   });
 };
 

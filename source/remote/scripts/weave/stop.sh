@@ -4,6 +4,7 @@
 # Output, exit code: those of systemctl and weave.
 
 . ./lib/weave-setup.sh
+. ./lib/stop-unit.sh
 
 exec </dev/null
-systemctl stop -- "$unit" && exec_weave stop
+stop_unit "$unit" && exec_weave stop

@@ -1,0 +1,19 @@
+# Enables and starts the unit on a host of a new cluster. A unit that runs `weave prime` or `weave expose` waits for a
+# quorum, so this doesn't wait for the end of a start that is under way.
+#
+# Arguments:         those of systemctl. The unit is the last.
+# Output, exit code: those of systemctl, or the reason `start-goes-on`.
+
+. ./lib/reason.sh
+
+exec </dev/null
+for unit do :; done
+systemctl reset-failed -- "$unit" 2>/dev/null
+command -v timeout >/dev/null || exec systemctl "$@"
+while :; do
+  timeout 8 systemctl "$@"
+  code=$?
+  # The second is the code of BusyBox. The job outlives its client.
+  case $code in 124 | 143) ;; *) exit $code ;; esac
+  case $(systemctl show -p ActiveState -- "$unit") in *=activating) explain start-goes-on; exit 0 ;; esac
+done
