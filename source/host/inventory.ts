@@ -242,3 +242,9 @@ export type Inventory = {
     | { readonly kind: 'rehearsal' };
   readonly hosts: readonly HostConfig[];
 };
+
+/** The name of a cluster that is given by several `--peers`, without `--cluster`. */
+export const UNNAMED_CLUSTER = 'unnamed';
+
+/** Returns what a person types to override a check: the cluster's name, if it has one. */
+export const overrideWord = (cluster: string): string => (cluster === UNNAMED_CLUSTER ? 'yes' : cluster);

@@ -52,10 +52,12 @@ export function formatDuration(ms: number): string {
 /** Formats the time since an event: `3 min ago`, or `just now` within the first second. */
 export const formatTimeAgo = (ms: number): string => (ms < 1000 ? 'just now' : `${formatDuration(ms)} ago`);
 
-/** Formats a timeout without rounding it down: `2 min` for whole minutes, otherwise `90s`. */
+/** Formats a timeout without rounding it down: `90s`, `2 min` or `36 min 5s`. */
 export const formatTimeout = (ms: number): string => {
   const seconds = Math.ceil(ms / 1000);
-  return seconds % 60 === 0 ? `${seconds / 60} min` : `${seconds}s`;
+  const [minutes, rest] = [Math.floor(seconds / 60), seconds % 60];
+  if (rest === 0) return `${minutes} min`;
+  return minutes < 3 ? `${seconds}s` : `${minutes} min ${rest}s`;
 };
 
 /** Formats a whole number with thousands separators: `262,144`. */

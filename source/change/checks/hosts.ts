@@ -1,4 +1,4 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, hostsIn, type Message, msg } from '../../base/text/message.ts';
 import type { Gap } from '../../cluster/gaps.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
 import { isReadAsRoot } from '../../host/facts/account.ts';
@@ -166,7 +166,9 @@ export const clocksInSync = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'clock', clockRule.title, (context) => {
     const asked = readableHosts(context, ids);
     const result = checkRule(clockRule, asked, { level: warn }).run(context);
-    if (clockSpread(asked.map((id) => lookUpHost(context, id))) >= CLOCK_LIMIT)
-      return msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`;
-    return result;
+    // The offset differs by a second from one reading to the next.
+    const key = `${result.level} ${hostsIn(result.because).join()}`;
+    if (clockSpread(asked.map((id) => lookUpHost(context, id))) < CLOCK_LIMIT) return { ...result, key };
+    const because = msg`${result.because} Weave refuses a link if the clocks differ by more than 15 min.`;
+    return { ...block(because), key: `refused ${key}` };
   });

@@ -45,7 +45,7 @@ export type CheckResult = {
   readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
-  /** What makes a warning the same one, if not its text. It stays accepted while this is the same. */
+  /** What makes a result the same one, if its text may vary. It stays accepted or overridden while this is the same. */
   readonly key?: string;
   /**
    * Set for a warning that may come and go, such as one about running containers. It is ignored when the current plan
@@ -162,6 +162,16 @@ export const resultTexts = ({ because, details = [] }: CheckResult) => [because,
 /** Returns a key for comparing the texts of results. It omits `exceptHost`, so results of different hosts can match. */
 export const resultKey = (result: CheckResult, exceptHost?: HostAddress): string =>
   messageKey(resultTexts(result), exceptHost);
+
+/** A host that is off fails sometimes with a timeout, and sometimes with no route. */
+const causeOf = ({ key, missing, because }: CheckResult): string =>
+  key ?? (missing ? `missing ${missing.join()}` : messageKey(because));
+
+/** Whether a result has no cause that an earlier one of its check lacked, however it is worded. */
+export const hasNoNewCause = (result: CheckResult, earlier: CheckResult): boolean => {
+  const known = partsOfResult(earlier).map(causeOf);
+  return partsOfResult(result).every((part) => known.includes(causeOf(part)));
+};
 
 /** Whether a result stops its step: the check has failed, or could not be made. */
 export const isBlocking = ({ level }: CheckResult): boolean => level === 'block' || level === 'unknown';

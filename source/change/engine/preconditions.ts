@@ -1,8 +1,15 @@
 import { upperFirst } from '../../base/text/formatting.ts';
-import { allHostRefs, hostRef, messageKey, msg } from '../../base/text/message.ts';
+import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
 import type { Command } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { block, type CheckRecord, isBlocking, needsNoAnswer, resultKey } from '../checks/result.ts';
+import {
+  block,
+  type CheckRecord,
+  hasNoNewCause,
+  isBlocking,
+  needsNoAnswer,
+  resultKey,
+} from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
 import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import type { Run } from './run.ts';
@@ -66,14 +73,14 @@ export const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean 
 };
 
 /**
- * Whether the operator has overridden this result. An override also covers the same message in later steps, except in
+ * Whether the operator has overridden this result. An override also covers the same causes in later steps, except in
  * check-only steps, where nobody would see it.
  */
-const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
+const isOverridden = (run: Run, step: Step, result: CheckRecord): boolean =>
   [...run.overridden].some(([key, override]) => {
-    if (messageKey(override.because) !== messageKey(because)) return false;
-    if (step.action.kind === 'check-only') return key === stepCheckKey(step, check);
-    return key.endsWith(`/${check}`);
+    if (!hasNoNewCause(result, override)) return false;
+    if (step.action.kind === 'check-only') return key === stepCheckKey(step, result.check);
+    return key.endsWith(`/${result.check}`);
   });
 
 /**

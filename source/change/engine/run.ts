@@ -6,7 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
-import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
+import type { AwaitedApplication, CheckRecord, CheckResult } from '../checks/result.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { DrainCommand, HostCommand, HostOutcome } from '../steps/action.ts';
@@ -127,8 +127,8 @@ export type Run = {
   readonly acknowledged: ReadonlyMap<string, CheckRecord>;
   /** Like `acknowledged`, for warnings about a file: each content is accepted once, for all hosts that get it. */
   readonly accepted: readonly Secret[];
-  /** The overridden checks, by `STEP/CHECK`: the check's sentence (`because`) and the operator's `reason`. */
-  readonly overridden: ReadonlyMap<string, { readonly because: Message; readonly reason: string }>;
+  /** The overridden checks, by `STEP/CHECK`: the check's result and the operator's `reason`. */
+  readonly overridden: ReadonlyMap<string, CheckResult & { readonly reason: string }>;
   readonly lock: LockState;
   /** The highest confirmation id or attempt number so far. No number is used twice. */
   readonly lastNumber: number;

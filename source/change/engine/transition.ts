@@ -3,7 +3,7 @@ import { joinMessages, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import { type HostAddress, overrideWord } from '../../host/inventory.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { waiveApplications } from '../applications/wait.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -164,11 +164,8 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
   const reason = event.reason.trim();
   if (found === undefined || found.mandatory || needsNoAnswer(found) || found.level === 'warn')
     return ignoreEvent(run);
-  if (reason === '' || event.typed !== run.context.view.cluster) return ignoreEvent(run);
-  const overridden = new Map(run.overridden).set(stepCheckKey(step, check), {
-    because: found.because,
-    reason,
-  });
+  if (reason === '' || event.typed !== overrideWord(run.context.view.cluster)) return ignoreEvent(run);
+  const overridden = new Map(run.overridden).set(stepCheckKey(step, check), { ...found, reason });
   return logAndRecheck({ ...run, overridden }, step, { kind: 'override', step: step.id, check, reason }, now);
 };
 

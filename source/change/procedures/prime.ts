@@ -17,7 +17,7 @@ import {
 import { checkRule } from '../checks/reports.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import { addressesAllocated, primeStep } from '../steps/prime.ts';
+import { allocatedWhereLinked, primeStep, warnOfCutOffPeers } from '../steps/prime.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
 // `weave prime` makes the peers of a new cluster agree on the ring, which divides the IP range among them. Weave
@@ -28,6 +28,7 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
   const id = target.address;
   const ids = hostAddresses(members);
   const ready = [weaveAnswers(id), atMostOneRing(ids)];
+  const allocated = [weaveAnswers(id), allocatedWhereLinked(id, ids)];
   return {
     title: msg`Prime ${hostRef(id)}`,
     needsNoResume: true,
@@ -50,10 +51,11 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
       // A quorum that only causes a warning was dealt with in the pre-check, so it passes here.
       primeStep(target, ids, {
         preconditions: [...ready, peersKnowOwnAddress([id]), warningsAs('pass', quorumIsMajority(id, ids))],
+        postconditions: allocated,
       }),
       finalCheck({
         why: 'Changes nothing. A peer may own no addresses until its first container starts.',
-        preconditions: [weaveAnswers(id), addressesAllocated(ids), peerNamesUnique(ids)],
+        preconditions: [...allocated, warnOfCutOffPeers(id, ids), peerNamesUnique(ids)],
       }),
     ],
   };

@@ -6,12 +6,12 @@ import { mayStillBePriming, readElection } from '../../cluster/ipam/election.ts'
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { primeNotStartedCodes, weavePrime } from '../../remote/weave.ts';
 import { ipamPhase, ringEntries } from '../../weave/peer-report.ts';
-import { sameRing } from '../checks/addresses/addresses.ts';
+import { cutOffFromRing, describeCutOffFromRing, sameRing } from '../checks/addresses/addresses.ts';
 import { type Check, type CheckContext, check } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
-import { inconclusive } from '../checks/result.ts';
+import { inconclusive, warn } from '../checks/result.ts';
 import { commandAction } from './action.ts';
 import { type Progress, type Step, step, waitUpTo } from './step.ts';
 import { nothingToUndo } from './undo.ts';
@@ -32,6 +32,29 @@ export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
     if (nobodyHasRing) return 'Addresses are not allocated yet.';
     return sameRing(ids).run(context);
   });
+
+/** Returns the peers, other than the primed one, that get the addresses only once they have a link. */
+const cutOffPeers = (context: CheckContext, primed: HostAddress, ids: readonly HostAddress[]) =>
+  cutOffFromRing(answeringPeerReports(context, ids)).filter((id) => id !== primed);
+
+/** Returns `addressesAllocated` without the peers that are cut off, which a prime needs no more than stopped ones. */
+export const allocatedWhereLinked = (primed: HostAddress, ids: readonly HostAddress[]): Check => ({
+  ...addressesAllocated(ids),
+  run: (context) => {
+    const cutOff = cutOffPeers(context, primed, ids);
+    return addressesAllocated(ids.filter((id) => !cutOff.includes(id))).run(context);
+  },
+});
+
+export const warnOfCutOffPeers = (primed: HostAddress, ids: readonly HostAddress[]): Check => ({
+  ...check('ring-spreads', 'Every running peer has a link to the addresses', (context) => {
+    const cutOff = cutOffPeers(context, primed, ids);
+    return cutOff.length === 0
+      ? null
+      : warn(msg`${describeCutOffFromRing(cutOff)} No second prime is needed.`);
+  }),
+  isQuiet: true,
+});
 
 /** How long prime may take to show in a report, in ms. An earlier poll doesn't prove that it has ended. */
 const primeStartGrace = 20_000;

@@ -12,6 +12,7 @@ import {
   type HostConfig,
   type Inventory,
   type Route,
+  UNNAMED_CLUSTER,
   withNewAddress,
   withNewPeer,
 } from '../../host/inventory.ts';
@@ -124,7 +125,7 @@ export const clusterFromPeers = async (
 ): Promise<Cluster> => {
   const { cluster: givenName, config: file } = options;
   let config = configFromPeers(peers, { user, jump });
-  const defaultName = () => (peers.length === 1 ? parseDestination(peers[0] ?? '').host : 'unnamed');
+  const defaultName = () => (peers.length === 1 ? parseDestination(peers[0] ?? '').host : UNNAMED_CLUSTER);
   const name = givenName ?? defaultName();
   /** How to reach the other peers, once a single named host has listed them. */
   let discovery: Discovery | null = null;

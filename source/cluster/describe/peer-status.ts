@@ -216,8 +216,9 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
       short: `prime waits: ${ipam.known} of ${ipam.quorum} needed`,
       shortest: `prime waits: ${ipam.known} of ${ipam.quorum}`,
     };
+  const linked = mesh.connected < up ? `, ${mesh.connected > 1 ? mesh.connected : 'none'} linked` : '';
   if (ipam.phase === 'idle' || ipam.phase === 'priming')
-    return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up` };
+    return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up${linked}` };
   const { majorityState, connected, configured, majority } = mesh;
   if (majorityState === 'unknown')
     return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };

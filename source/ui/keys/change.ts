@@ -1,5 +1,5 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
-import { messageKey } from '../../base/text/message.ts';
+import { hasNoNewCause } from '../../change/checks/result.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { renderForRun, withFullNames } from '../../change/describe/titles.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
@@ -18,6 +18,7 @@ import { procedures } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import { type Step, trafficOf } from '../../change/steps/step.ts';
+import { overrideWord } from '../../host/inventory.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { confirmWordField, type Dialog, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
@@ -118,18 +119,18 @@ const override = (current: StepKeyContext) => {
   );
   if (overridable === undefined) return;
   const { check, because } = overridable;
-  const cluster = snapshot.run.context?.view.cluster ?? '';
+  const word = overrideWord(snapshot.run.context?.view.cluster ?? '');
   const checkText = renderForRun(snapshot.run, because);
   const question = `Override this check? ${checkText}`;
   const isStillOpen = (newest: ChangeState) =>
     currentUnresolvedChecks(newest.run).some(
-      (result) => result.check === check && messageKey(result.because) === messageKey(because),
+      (result) => result.check === check && hasNoNewCause(result, overridable),
     );
   const askClusterName = (reason: string) =>
     ui.ask({
       about: [question],
       quotes: checkText,
-      ...confirmWordField(cluster, 'override it'),
+      ...confirmWordField(word, 'override it'),
       onAnswer: (typed) =>
         sendIfStillCurrent(current, { kind: 'overridden', check, reason, typed }, isStillOpen),
     });

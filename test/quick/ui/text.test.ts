@@ -21,6 +21,7 @@ it.each([
   [formatDuration(86_400_000 * 12), '12d'],
   [formatTimeout(60_000), '1 min'],
   [formatTimeout(90_000), '90s'],
+  [formatTimeout(2_165_000), '36 min 5s'],
   [formatPercent(0), '0%'],
   [formatPercent(0.0004), '<.1%'],
   [formatPercent(0.2), '20%'],

@@ -1,11 +1,17 @@
 import { hostsWithVerb, listHosts, namesWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
 import { findOldNames, type OldName } from '../../../cluster/identity/old-names.ts';
-import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
+import {
+  findUnreachableOwners,
+  groupByOwnership,
+  type HostReport,
+  reportsSeeingPeer,
+} from '../../../cluster/ipam/owners.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   countOwnedAddresses,
   hasFault,
+  hasRing,
   type PeerName,
   type PeerRef,
   ringEntries,
@@ -49,6 +55,17 @@ type RingOptions = {
   readonly byTokens?: boolean;
 };
 
+/** Returns the peers that lack the ring, and that no peer with a ring sees. Waiting doesn't give it to them. */
+export function cutOffFromRing(reports: readonly HostReport[]): readonly HostAddress[] {
+  const withRing = reports.filter(({ report }) => hasRing(report));
+  const isCutOff = ({ report }: HostReport) =>
+    !hasRing(report) && reportsSeeingPeer(withRing, report.name).length === 0;
+  return withRing.length === 0 ? [] : reports.filter(isCutOff).map(({ id }) => id);
+}
+
+export const describeCutOffFromRing = (ids: readonly HostAddress[]): Message =>
+  msg`${hostsWithVerb(ids, 'has', 'have')} no link to the peers that have addresses, and so can't give any to containers. If no link comes up within a minute, fix the network between them.`;
+
 /**
  * Checks that all peers agree on who owns which addresses. A difference may only mean that gossip is seconds
  * behind.
@@ -67,6 +84,8 @@ export const sameRing = (
     const { sides, without: withoutRing } = groupByOwnership(reports);
     if (sides.length === 0)
       return allowsNoRing ? null : 'No addresses are allocated yet: weave prime must finish first.';
+    const cutOff = cutOffFromRing(reports);
+    if (cutOff.length > 0) return describeCutOffFromRing(cutOff);
     if (withoutRing.length > 0)
       return msg`${hostsWithVerb(withoutRing, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
     // Each side is a group of peers that agree, so one peer can speak for it.

@@ -6,6 +6,7 @@ import {
   hostRef,
   joinMessages,
   type Message,
+  messageKey,
   msg,
   uniqueMessages,
 } from '../../../base/text/message.ts';
@@ -71,7 +72,8 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
     const { state, parts } = detectPartition(reports);
     if (state === 'whole') return null;
     const sides = joinMessages(parts.map(listHosts), ' | ');
-    return msg`The cluster is partitioned: ${sides}. ${partitionAdvice(reports, view)}`;
+    const because = msg`The cluster is partitioned: ${sides}. ${partitionAdvice(reports, view)}`;
+    return { ...block(because), key: messageKey(sides) };
   });
 
 /** Returns the pairs of peers that should be linked and are not, as `h1–h2`, once for each side that says so. */
@@ -156,7 +158,8 @@ export const runsForHandover = (id: HostAddress): Check =>
       const ifDead = msg`${error} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
       const ifSeen = adviceIfSeen(context, id);
       // Apart from the advice, which names other hosts, the error counts as the same reason as that of other checks.
-      return describeMove(context, id) ?? (ifSeen ? mergeIssues([error, ifSeen]) : ifDead);
+      const away = (because: Message) => ({ ...block(because), key: 'absent' });
+      return describeMove(context, id) ?? (ifSeen ? mergeIssues([away(error), ifSeen]) : away(ifDead));
     }
     if (isReset(lookUpHost(context, id))) return lostHandoverIssue(context, id);
     const container = lastFacts?.container;
@@ -213,6 +216,7 @@ export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: read
       ({ outbound, address, peer }) => peer?.name === name || (outbound && isEndpointOfRemovedHost(address)),
     );
     if (remainingConnection === undefined) return null;
-    return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${remainingConnection.state}).`;
+    const because = msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${remainingConnection.state}).`;
+    return { ...block(because), key: 'connection' };
   });
 };

@@ -12,7 +12,7 @@ import type { HostRead } from '../check.ts';
 import { type Check, type CheckContext, check, withReads } from '../check.ts';
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
-import { type CheckIssue, inconclusive, isBlocking } from '../result.ts';
+import { block, type CheckIssue, inconclusive, isBlocking } from '../result.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 import { adviseToAdmit } from './admit-hosts.ts';
 
@@ -107,12 +107,16 @@ const portProbes = (
   }));
 };
 
+/** A host that is cut off fails sometimes with a timeout, and sometimes with no route. */
+const failureOf = ({ port, reach }: PortProbe): string =>
+  `${port} ${reach === 'unreachable' ? 'timeout' : reach}`;
+
 /**
  * Groups failed probes so that one sentence describes each group exactly: "h1 h2 can't reach port 6783 of h3 h4", or,
  * if all directions fail alike, "h1 h2 h3 can't reach port 6783 of each other".
  */
 const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
-  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((sameFailure) => {
+  groupsBy(probes, failureOf).flatMap<readonly PortProbe[]>((sameFailure) => {
     const hostCount = new Set(sameFailure.flatMap(({ on, to }) => [on, to])).size;
     const orderedPairCount = hostCount * (hostCount - 1);
     const failsBetweenAll = hostCount > 2 && sameFailure.length === orderedPairCount;
@@ -140,7 +144,9 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
   const where = msg`port ${port} of ${isMutual ? 'each other' : hostsAt('to')}`;
   if (reach === 'unknown')
     return inconclusive(msg`Whether ${hostsAt('on')} can reach ${where} is not known.`);
-  return msg`${hostsAt('on')} can't reach ${where} (${reach}).`;
+  const reasons = [...new Set(probes.map((probe) => probe.reach))].sort().join(' or ');
+  const key = `${failureOf(first)} ${probes.map(({ on, to }) => `${on}>${to}`).join()}`;
+  return { ...block(msg`${hostsAt('on')} can't reach ${where} (${reasons}).`), key };
 };
 
 /**

@@ -3,8 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../../source/base/text/secret.ts';
 import type { Check } from '../../../../source/change/checks/check.ts';
 import { readsOn } from '../../../../source/change/checks/check.ts';
+import { mergeIssues } from '../../../../source/change/checks/merge-results.ts';
 import type { CheckLevel } from '../../../../source/change/checks/result.ts';
-import { warn, withCommands } from '../../../../source/change/checks/result.ts';
+import { block, missingHosts, warn, withCommands } from '../../../../source/change/checks/result.ts';
 import { openPlan, openRun, resumeRun } from '../../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../../source/change/engine/run.ts';
 import { maxContextAge } from '../../../../source/change/engine/step-readings.ts';
@@ -273,6 +274,29 @@ describe('checks', () => {
     expect(d.phase()).toBe('ready');
     d.see({ ...todo, 'a-before': 'unknown' });
     expect(d.phase()).toBe('blocked');
+  });
+
+  const away = (name: string, why: string) => missingHosts([host(name)], block(`${name}: ${why}.`));
+  const closed = (why: string, key = 'port') => ({ ...block(`The port is closed (${why}).`), key });
+  it.each([
+    ['another error of a silent host', 'ready', [away('h1', 'no route'), closed('timeout')]],
+    ['another wording under the same key', 'ready', [away('h1', 'timeout'), closed('unreachable')]],
+    ['fewer faults', 'ready', [closed('timeout')]],
+    ['one more silent host', 'blocked', [away('h1', 'timeout'), away('h2', 'timeout')]],
+    ['another key', 'blocked', [closed('timeout', 'other port')]],
+    ['one more sentence', 'blocked', [closed('timeout'), block('The disk is full.')]],
+  ])('that were overridden, and then report %s, leave the step %s', (_, phase, later) => {
+    let issues = [away('h1', 'timeout'), closed('timeout')];
+    const d = start(
+      stepOf('a', {
+        preconditions: [{ id: 'ports', title: '', run: () => mergeIssues(issues) ?? block('') }],
+      }),
+    );
+    d.see(todo);
+    d.tell({ kind: 'overridden', check: 'ports', reason: 'known', typed: 'prod' });
+    issues = later;
+    d.see(todo);
+    expect(d.phase()).toBe(phase);
   });
 
   it('ask again if only the command under an accepted warning changes', () => {

@@ -165,7 +165,10 @@ it('undoes a new file by deleting it, and a command that changed nothing not at 
 
 it('shows an override on the done screen', () => {
   const overridden = new Map([
-    ['preflight/ports', { because: msg`${hostRef('10.77.0.16')} is cut off.`, reason: 'seen' }],
+    [
+      'preflight/ports',
+      { level: 'block' as const, because: msg`${hostRef('10.77.0.16')} is cut off.`, reason: 'seen' },
+    ],
   ]);
   const change = adding({ decided: { acknowledged: new Map(), accepted: [], overridden } }).until(
     'end',
