@@ -170,6 +170,7 @@ const commandsNotRecordedYet = [
   'readStampsCommand',
   'restoreApplications',
   'reviveContainers',
+  'unitFirstStart',
   'withHooksAround',
 ];
 
