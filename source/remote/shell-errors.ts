@@ -27,9 +27,11 @@ export const explainAccountError = (stderr: string, user = ''): string | null =>
   return null;
 };
 
-/** Whether `sudo -n` has failed for want of a password. */
+/** Whether `sudo -n` has failed for want of a password. Before 0.2.9, sudo-rs tries PAM all the same, and quotes its error. */
 export const wantsPassword = (stderr: string): boolean =>
-  /(?:terminal|password|authentication) is required/.test(stderr);
+  /(?:terminal|password|authentication) is required|^sudo(?:-rs)?: (?:PAM error|Authentication failed|Maximum \d+ incorrect)/m.test(
+    stderr,
+  );
 
 /**
  * Explains why a command that was sent without a password didn't start, as a clause without a full stop.

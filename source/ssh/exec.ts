@@ -14,6 +14,7 @@ import type { Passwords } from './login/passwords.ts';
 import type { Questions } from './login/questions.ts';
 import { createProblem } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
+import { createPasswordCheck } from './sudo-check.ts';
 import { createSudoRights, type SudoRights } from './sudo-rights.ts';
 import type { TimeLimits } from './time-limits.ts';
 
@@ -29,11 +30,11 @@ type ExecParts = LineRunnerParts & { readonly passwords: Passwords; readonly que
 type Sent = { readonly outcome: Outcome; readonly hasStarted?: boolean };
 
 /** Runs a short command line that finds out something about the account, such as its shell. */
-const runProbe = (runner: LineRunner, line: string, input = ''): Promise<Outcome> =>
+const runProbe = (runner: LineRunner, line: string): Promise<Outcome> =>
   runner.run({ timeout: 20_000 }, line, {
     maxBytes: MAX_COMMAND_BYTES,
     onTimeout: 'kill',
-    onStart: (channel) => void channel.end(input),
+    onStart: (channel) => void channel.end(),
   });
 
 /** Creates the sender that turns commands into lines for the account's login shell, and runs them. */
@@ -134,10 +135,11 @@ export const createExec = (
   const { clock, limits, passwords, questions } = parts;
   const runner = new LineRunner(connection, peer, parts);
   const send = createSender(runner, where, limits);
-  const run = (line: string, input?: string) => runProbe(runner, line, input);
+  const run = (line: string) => runProbe(runner, line);
   const configuredMode = sudoModeFor(peer);
   const rights = createSudoRights({ run, clock, expectsPassword: configuredMode === 'password' });
-  const sudo = createSudo({ where, passwords, questions, run, rights: rights.get });
+  const check = createPasswordCheck(runner, limits);
+  const sudo = createSudo({ where, passwords, questions, check, rights: rights.get });
   // false: no sudo. true: `sudo -n`. 'password': sudo gets a password.
   let sudoMode = configuredMode;
 

@@ -211,6 +211,14 @@ export const closedProblem = (where: string, phase: Phase): ConnectionProblem =>
   return markAnsweredIn(phase, createProblem('closed', texts[phase]));
 };
 
+/** Returns the problem of a host that closed the connection after this banner, by which PAM tells why it lets nobody in. */
+export const closedAfterBannerProblem = (where: string, banner: string): ConnectionProblem => ({
+  ...markAnswered(
+    createProblem('closed', `${where} closed the connection during the login, and said: ${banner}`),
+  ),
+  help: 'Wait until that is over, or have root mend it. If it names no cause, the log of sshd there does.',
+});
+
 /** Returns the problem of a host that stayed silent for `seconds` in this phase. */
 export const timeoutProblem = (where: string, phase: Phase, seconds: number): ConnectionProblem => {
   const texts = {

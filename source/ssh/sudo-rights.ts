@@ -20,8 +20,8 @@ export type SudoRights =
 /** Longer than the 15 minutes for which pam_faillock counts a failure by default. It doubles each time that it has passed. */
 const FIRST_PAUSE: Millis = 16 * 60_000;
 
-/** The release of sudo, on Ubuntu 22.04, for which every `sudo -n` that needs a password is a failed login. */
-const AUTHENTICATES_ALWAYS = /^Sudo version 1\.9\.9\b/m;
+/** The releases for which every `sudo -n` that needs a password is a failed login: that of Ubuntu 22.04, and sudo-rs before 0.2.9. */
+const AUTHENTICATES_ALWAYS = /^(?:Sudo version 1\.9\.9|sudo-rs 0\.(?:1\.\d+|2\.[0-8]))\b/m;
 
 type Parts = {
   /** Runs a command line on the host. */
@@ -64,7 +64,7 @@ export function createSudoRights({ run, clock, expectsPassword }: Parts) {
 
   const askForList = async (): Promise<string> => {
     const version = await run('env LC_ALL=C sudo -V');
-    if (!succeeded(version) || AUTHENTICATES_ALWAYS.test(version.stdout)) return '';
+    if (!succeeded(version) || AUTHENTICATES_ALWAYS.test(`${version.stdout}\n${version.stderr}`)) return '';
     const outcome = await run('env LC_ALL=C sudo -n -l');
     return succeeded(outcome) ? outcome.stdout : '';
   };

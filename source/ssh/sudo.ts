@@ -1,11 +1,11 @@
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
-import { type Outcome, succeeded } from '../remote/command.ts';
 import { explainAccountError } from '../remote/shell-errors.ts';
 import { maxPasswordPrompts, notAccepted, type Passwords } from './login/passwords.ts';
 import type { Ask, Questions } from './login/questions.ts';
 import { createProblem } from './ssh-problems.ts';
+import type { PasswordCheck } from './sudo-check.ts';
 import type { SudoRights } from './sudo-rights.ts';
 
 // Finds out whether sudo on a host wants a password, and gets one from the user if so. In the messages, `r` is the
@@ -29,8 +29,7 @@ interface Sudo {
 type Parts = {
   /** `user@host:port` */
   readonly where: string;
-  /** Runs a command line with this standard input. */
-  readonly run: (line: string, input: string) => Promise<Outcome>;
+  readonly check: PasswordCheck;
   /** Returns what sudo does without a password. */
   readonly rights: () => Promise<SudoRights>;
   readonly passwords: Passwords;
@@ -47,7 +46,7 @@ const accountProblem = (where: string, stderr: string): ConnectionProblem => ({
 
 /** Asks for a password until sudo accepts one, at most `maxPasswordPrompts` times. */
 const askForPassword = async (
-  { where, run, passwords }: Parts,
+  { where, check, passwords }: Parts,
   ask: Ask,
 ): Promise<Secret | ConnectionProblem> => {
   for (let round = 1; round <= maxPasswordPrompts; round++) {
@@ -55,14 +54,13 @@ const askForPassword = async (
     const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
     if (secret === null)
       return sudoProblem(where, 'wants a password, and the question was cancelled. r tries again.');
-    // -k makes sudo ignore its cached credentials, so that it really checks this password.
-    const outcome = await run("env LC_ALL=C sudo -k -S -p '' true", `${secret.reveal()}\n`);
-    if (succeeded(outcome)) {
+    const answer = await check.attempt(secret);
+    if (answer.kind === 'accepted') {
       passwords.accepted(where);
       return secret;
     }
-    if (outcome.kind !== 'exited') return sudoProblem(where, 'could not be tried. r tries again.');
-    if (explainAccountError(outcome.stderr)) return accountProblem(where, outcome.stderr);
+    if (answer.kind !== 'refused') return sudoProblem(where, 'could not be tried. r tries again.');
+    if (explainAccountError(answer.said)) return accountProblem(where, answer.said);
     passwords.refused(where, secret);
   }
   return sudoProblem(where, 'did not take the password. r asks again.');
@@ -85,7 +83,7 @@ export const createSudo = (parts: Parts): Sudo => {
     if (questions === undefined)
       return sudoProblem(where, 'wants a password, which only the console asks for.');
     void questions
-      .turn((ask) => askForPassword(parts, ask))
+      .turn((ask) => askForPassword(parts, ask).finally(parts.check.end))
       .then((given) => {
         answer = given;
       });

@@ -140,6 +140,9 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         end(passwordExpiredProblem(peer), couldAnswerHelp);
         return;
       }
+      // PAM tells in this way why it refuses an account.
+      if (prompts.length === 0 && instructions.trim() !== '')
+        note(`it said: ${clean(instructions.replace(/\s+/g, ' ').trim(), 200)}`);
       void answer(prompts, retryNote || instructions).then((answers) => {
         if (answers === null) cancel();
         else finish(answers);

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import ssh2, { type AuthHandlerMiddleware, type CipherAlgorithm } from 'ssh2';
+import { clean } from '../../base/text/clean.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
@@ -9,6 +10,7 @@ import { logInBySystemSsh } from '../openssh/system-ssh.ts';
 import { extendClient } from '../ssh-client.ts';
 import {
   cancelledProblem,
+  closedAfterBannerProblem,
   closedProblem,
   createProblem,
   formatDestination,
@@ -150,6 +152,8 @@ const logInOver = (
     let isSettled = false;
     /** The beginning of what the server has sent. */
     let greeting = '';
+    /** The last banner. A reason for a refusal comes after the site's usual notice. */
+    let banner = '';
     let cancelTimer = () => {};
     let hostKeyProblem: HostKeyProblem | null = null;
     let firstHostKey: Buffer | null = null;
@@ -178,6 +182,8 @@ const logInOver = (
           needsPerson: isUnattended && auth.needsPerson(),
           fallbackReason: auth.fallbackReason(),
         });
+      else if (why.kind === 'closed' && why.answered && banner !== '')
+        settle({ kind: 'problem', why: closedAfterBannerProblem(where, banner) });
       else settle({ kind: 'problem', why, fallbackReason });
     };
 
@@ -228,6 +234,9 @@ const logInOver = (
     client.once('handshake', () => {
       phase = 'login';
       restartTimer(timeouts.login);
+    });
+    client.on('banner', (text) => {
+      banner = clean(text.replace(/\s+/g, ' ').trim(), 200) || banner;
     });
     client.once('change password', () => settle({ kind: 'problem', why: passwordExpiredProblem(peer) }));
     client.once('ready', () => {

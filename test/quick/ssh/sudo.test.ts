@@ -27,8 +27,8 @@ afterAll(async () => {
 beforeEach(() => {
   writeFileSync(join(folder, 'password'), 'pass word');
   writeFileSync(join(folder, 'seen'), '');
-  writeFileSync(join(folder, 'version'), '1.9.15p5');
-  rmSync(join(folder, 'free'), { force: true });
+  writeFileSync(join(folder, 'version'), 'Sudo version 1.9.15p5');
+  for (const file of ['free', 'refusal']) rmSync(join(folder, file), { force: true });
 });
 
 let fleet: ReturnType<typeof fleetOf>;
@@ -109,6 +109,25 @@ it('sends a password that was changed only once, and then asks. A backslash arri
 
 /** Returns the arguments of each run of sudo, as the host's log has them. */
 const sudoLog = () => readFileSync(join(folder, 'seen'), 'utf8').match(/^-[nk] .*/gm) ?? [];
+
+it('two typos are two failed logins, since each next password goes to the same sudo', async () => {
+  const { read, questions } = connect(['typo', 'tpyo', 'pass word']);
+  await read('one');
+  await questions.answered();
+  const failures = readFileSync(join(folder, 'seen'), 'utf8').match(/^(?:refused|unanswered)$/gm);
+  expect([failures, await read('two')]).toMatchObject([['refused', 'refused'], { code: 0 }]);
+});
+
+it('takes the refusal of an old sudo-rs for a demand for a password, and provokes it only once', async () => {
+  writeFileSync(join(folder, 'refusal'), 'sudo-rs: PAM error: Permission denied\n');
+  const { read, questions } = connect(['pass word'], server.port, 'passwordless');
+  for (const input of ['one', 'two', 'three']) await read(input);
+  expect(sudoLog()).toEqual(['-n true']);
+  questions.allowSudo();
+  await read('four');
+  await questions.answered();
+  expect(await read('five')).toMatchObject({ code: 0, stdout: 'five' });
+});
 
 it('is refused once, and tries again only when a person asks', async () => {
   const { read, peer } = connect([], server.port, 'passwordless');
@@ -198,9 +217,11 @@ it('never tries again by itself where sudo has never worked', async () => {
 });
 
 it.each([
-  ['is listed if nobody can be asked', false, '1.9.15p5', ['-n true', '-n -l']],
-  ['is not listed if a person can be asked', true, '1.9.15p5', ['-n true']],
-  ['is not listed where that is a second failed login', false, '1.9.9', ['-n true']],
+  ['is listed if nobody can be asked', false, 'Sudo version 1.9.15p5', ['-n true', '-n -l']],
+  ['is not listed if a person can be asked', true, 'Sudo version 1.9.15p5', ['-n true']],
+  ['is not listed where that is a second failed login', false, 'Sudo version 1.9.9', ['-n true']],
+  ['nor by an old sudo-rs', false, 'sudo-rs 0.2.5', ['-n true']],
+  ['is listed by a newer one', false, 'sudo-rs 0.2.15', ['-n true', '-n -l']],
 ])('what sudo allows %s', async (_, mayAsk, version, log) => {
   writeFileSync(join(folder, 'version'), version);
   const { read, questions } = connect([], server.port, 'passwordless');

@@ -8,17 +8,17 @@ import { join } from 'node:path';
 const standIn = (folder: string) => `#!/bin/sh
 printf '%s\\n' "$*" >>'${folder}/seen'
 env >>'${folder}/seen'
-[ "$1" != -V ] || { echo "Sudo version $(cat '${folder}/version')"; exit; }
+[ "$1" != -V ] || { cat '${folder}/version'; exit; }
 stdin= quiet=
 while :; do
   case $1 in -k) ;; -S) stdin=yes ;; -n) quiet=yes ;; -p) shift; prompt=$1 ;; *) break ;; esac
   shift
 done
 if [ ! -e '${folder}/free' ]; then
-  [ -z "$quiet" ] || { echo 'sudo: a password is required' >&2; exit 1; }
+  [ -z "$quiet" ] || { cat '${folder}/refusal' >&2 2>/dev/null || echo 'sudo: a password is required' >&2; exit 1; }
   while :; do
     printf %s "$prompt" >&2
-    IFS= read -r given || { echo 'sudo: Fehlversuch bei der Passwort-Eingabe' >&2; exit 1; }
+    IFS= read -r given || { echo unanswered >>'${folder}/seen'; echo 'sudo: Fehlversuch bei der Passwort-Eingabe' >&2; exit 1; }
     [ "$given" != "$(cat '${folder}/password')" ] || break
     echo refused >>'${folder}/seen'
   done

@@ -42,6 +42,8 @@ export type Ssh2ServerOptions = {
     readonly answer: string;
     readonly echo?: boolean;
   }[];
+  /** Sends this banner, and hangs up at the login. */
+  readonly lastWords?: string;
   /** Stands above them. */
   readonly hint?: string;
 };
@@ -85,79 +87,83 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
   let sessions = 0;
   let closedSessions = 0;
 
-  const server = new ssh2.Server({ hostKeys: hostKeys.map((key) => readFileSync(key.file)) }, (client) => {
-    connections.add(client);
-    mostLoginsAtOnce = Math.max(mostLoginsAtOnce, loggingIn.add(client).size);
-    client.once('ready', () => loggingIn.delete(client)).once('close', () => loggingIn.delete(client));
-    client.on('error', () => {});
-    client.once('close', () => connections.delete(client));
-    client.on('authentication', (login) => {
-      const { password, questions, hint = '' } = options;
-      if (password !== undefined)
-        return login.method === 'password' && login.password === password
-          ? login.accept()
-          : login.reject(['password']);
-      if (questions !== undefined)
-        return login.method === 'keyboard-interactive'
-          ? login.prompt(
-              questions.map(({ prompt, echo = false }) => ({ prompt, echo })),
-              '',
-              hint,
-              (answers) =>
-                questions.every(({ answer }, at) => answer === answers[at])
-                  ? login.accept()
-                  : login.reject(['keyboard-interactive']),
-            )
-          : login.reject(['keyboard-interactive']);
-      if (login.method !== 'publickey' || !allowed.getPublicSSH().equals(login.key.data)) {
-        login.reject(['publickey']);
-      } else if (!login.signature || !login.blob) login.accept();
-      else if (allowed.verify(login.blob, login.signature, login.hashAlgo)) login.accept();
-      else login.reject(['publickey']);
-    });
-    client.once('ready', () => {
-      logins += 1;
-    });
-    client.on('session', (accept, reject) => {
-      sessions += 1;
-      if (options.session === 'ignore') return;
-      if (options.session === 'refuse') return void reject();
-      const session = accept();
-      session.on('exec', (acceptExec, rejectExec, { command }) => {
-        switch (options.exec) {
-          case 'forbid':
-            return void rejectExec();
-          case 'shut':
-            return closeUnanswered(client, session);
-          case 'vanish':
-            return void socketOf(client).destroy();
-          case 'vanish-running':
-            spawn('/bin/sh', ['-c', command]).once('close', () => socketOf(client).destroy());
-            return;
-          default:
-            runByShell(acceptExec(), command);
-        }
+  const server = new ssh2.Server(
+    { hostKeys: hostKeys.map((key) => readFileSync(key.file)), banner: options.lastWords },
+    (client) => {
+      connections.add(client);
+      mostLoginsAtOnce = Math.max(mostLoginsAtOnce, loggingIn.add(client).size);
+      client.once('ready', () => loggingIn.delete(client)).once('close', () => loggingIn.delete(client));
+      client.on('error', () => {});
+      client.once('close', () => connections.delete(client));
+      client.on('authentication', (login) => {
+        const { password, questions, hint = '' } = options;
+        if (options.lastWords !== undefined) return void socketOf(client).end();
+        if (password !== undefined)
+          return login.method === 'password' && login.password === password
+            ? login.accept()
+            : login.reject(['password']);
+        if (questions !== undefined)
+          return login.method === 'keyboard-interactive'
+            ? login.prompt(
+                questions.map(({ prompt, echo = false }) => ({ prompt, echo })),
+                '',
+                hint,
+                (answers) =>
+                  questions.every(({ answer }, at) => answer === answers[at])
+                    ? login.accept()
+                    : login.reject(['keyboard-interactive']),
+              )
+            : login.reject(['keyboard-interactive']);
+        if (login.method !== 'publickey' || !allowed.getPublicSSH().equals(login.key.data)) {
+          login.reject(['publickey']);
+        } else if (!login.signature || !login.blob) login.accept();
+        else if (allowed.verify(login.blob, login.signature, login.hashAlgo)) login.accept();
+        else login.reject(['publickey']);
       });
-      session.on('close', () => {
-        closedSessions += 1;
+      client.once('ready', () => {
+        logins += 1;
       });
-    });
-    // Without a listener ssh2's server answers "administratively prohibited", as sshd does.
-    if (options.forward === 'prohibit') return;
-    client.on('tcpip', (accept, reject, { destIP, destPort }) => {
-      const socket = connect(destPort, destIP);
-      socket.once('error', () => reject());
-      socket.once('connect', () => {
-        forwards += 1;
-        sockets.add(socket);
-        const channel = accept();
-        channel.on('error', () => {});
-        socket.on('error', () => {});
-        socket.pipe(channel).pipe(socket);
-        socket.once('close', () => channel.close());
+      client.on('session', (accept, reject) => {
+        sessions += 1;
+        if (options.session === 'ignore') return;
+        if (options.session === 'refuse') return void reject();
+        const session = accept();
+        session.on('exec', (acceptExec, rejectExec, { command }) => {
+          switch (options.exec) {
+            case 'forbid':
+              return void rejectExec();
+            case 'shut':
+              return closeUnanswered(client, session);
+            case 'vanish':
+              return void socketOf(client).destroy();
+            case 'vanish-running':
+              spawn('/bin/sh', ['-c', command]).once('close', () => socketOf(client).destroy());
+              return;
+            default:
+              runByShell(acceptExec(), command);
+          }
+        });
+        session.on('close', () => {
+          closedSessions += 1;
+        });
       });
-    });
-  });
+      // Without a listener ssh2's server answers "administratively prohibited", as sshd does.
+      if (options.forward === 'prohibit') return;
+      client.on('tcpip', (accept, reject, { destIP, destPort }) => {
+        const socket = connect(destPort, destIP);
+        socket.once('error', () => reject());
+        socket.once('connect', () => {
+          forwards += 1;
+          sockets.add(socket);
+          const channel = accept();
+          channel.on('error', () => {});
+          socket.on('error', () => {});
+          socket.pipe(channel).pipe(socket);
+          socket.once('close', () => channel.close());
+        });
+      });
+    },
+  );
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
   const { port } = server.address() as AddressInfo;
   const knownHosts = join(folder, 'known_hosts');

@@ -106,6 +106,11 @@ describe('without a person, a login', () => {
     expect(await says(fleetTo([peer]), peer)).toBe('hello');
   });
 
+  it('quotes what the host says before it hangs up, without its control characters', async () => {
+    const peer = peerBehind(await server({ lastWords: 'System is\u001b[2J\ngoing down.\n' }));
+    expect(await says(fleetTo([peer]), peer)).toMatch(/during the login, and said: System is going down\.$/);
+  });
+
   it('says what the host would accept', async () => {
     const peer = peerBehind(await server({ password: 'p1' }));
     expect(await says(fleetTo([peer]), peer)).toMatch(/it accepts password, which only the console asks for/);
