@@ -1,7 +1,7 @@
 import { endSentence, listNames } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
-import { knownValue } from '../../../host/facts/known.ts';
 import { findStarters } from '../../../host/applications/starters.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { isHalfStarted } from '../../../host/peer-state.ts';
