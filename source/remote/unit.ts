@@ -14,12 +14,16 @@ const SYSTEMCTL = 'exec systemctl "$@" </dev/null';
 /** A start that a person has confirmed must not be refused for the unit's start limit. The unit is the last argument. */
 const PAST_START_LIMIT = `for unit do :; done; systemctl reset-failed -- "$unit" </dev/null 2>/dev/null; ${SYSTEMCTL}`;
 
+/** Returns a line for a person to paste, such as `systemctl start shop.service`. */
+export const typedSystemctl = (...words: readonly string[]): string =>
+  ['systemctl', ...words].map(quote).join(' ');
+
 /** Returns a builder of `systemctl WORDS` for a host's unit, and for `more` units. */
 const systemctl =
   (name: string, words: readonly string[], timeout: Millis, script = SYSTEMCTL) =>
   ({ unit }: HostConfig, more: readonly string[] = []): Command<'changes'> =>
     changes(name, script, [...words, '--', ...more, unitName(unit)], timeout, {
-      says: ['systemctl', ...words, ...more, unitName(unit)].map(quote).join(' '),
+      says: typedSystemctl(...words, ...more, unitName(unit)),
     });
 
 /**

@@ -97,6 +97,19 @@ describe('the layers', () => {
     expect(sources.flatMap((path) => circlesFrom(path, []))).toEqual([]);
   });
 
+  it('lets no two folders of a change import each other, but for one pair', () => {
+    const folderIn = (path: string) => /^source\/change\/([^/]+)\//.exec(path)?.[1];
+    const uses = new Set(edges.map(({ path, to }) => `${folderIn(path)} ${folderIn(to)}`));
+    const folders = [...new Set(sources.flatMap((path) => folderIn(path) ?? []))];
+    const pairs = folders.flatMap((one) =>
+      folders.flatMap((other) =>
+        one < other && uses.has(`${one} ${other}`) && uses.has(`${other} ${one}`) ? [[one, other]] : [],
+      ),
+    );
+    // The engine logs a question in the words of the screen.
+    expect(pairs).toEqual([['describe', 'engine']]);
+  });
+
   it('keeps the pure core free of Node, ssh2, Ink and React', () => {
     const impure = edges.filter(
       ({ path, from }) =>

@@ -6,8 +6,8 @@ import {
 } from '../../source/change/checks/result.ts';
 import { runChecks } from '../../source/change/checks/run-checks.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
-import { outagesOf } from '../../source/change/describe/risks.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
+import { outagesOf } from '../../source/change/engine/expected-outages.ts';
 import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
 import { beginsJob } from '../../source/change/steps/job.ts';

@@ -3,8 +3,8 @@ import { listUpTo, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { LoggedAddressChange } from '../../journal/outage.ts';
 import { savedAddressChanges } from '../applications/addresses.ts';
-import { distinctNames, type Summary } from '../describe/row.ts';
 import type { Run } from '../engine/run.ts';
+import { distinctNames, type Summary } from '../row.ts';
 import { findAffected } from './affected.ts';
 import { describeEnd } from './describe.ts';
 

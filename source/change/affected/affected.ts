@@ -11,7 +11,7 @@ import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
-import { outagesOf } from '../describe/risks.ts';
+import { outagesOf } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks } from '../engine/tasks.ts';
 

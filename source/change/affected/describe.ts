@@ -2,7 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { listHosts, listUpTo, plural } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
-import { distinctNames, listOrCount, type Placed, type Row } from '../describe/row.ts';
+import { distinctNames, listOrCount, type Placed, type Row } from '../row.ts';
 import type { Affected, AffectedConnection, RemoteEnd } from './affected.ts';
 
 /** How many containers in use, and how many of their clients or of the other names, a plan lists. */

@@ -5,13 +5,13 @@ import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 import { type ContainerAction, typedAction } from '../../remote/revive.ts';
+import { typedSystemctl } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { unitOn } from '../checks/running.ts';
 import type { Attachment } from './baseline.ts';
 import type { Comparison } from './compare.ts';
 import { isRestarting } from './health.ts';
-import { unitOn } from './running.ts';
-import { typedSystemctl } from './stopped-units.ts';
 import { isRunning, type SeenContainer, workloadOn } from './workload.ts';
 
 // Chooses the commands that bring an application back. No verdict depends on them.

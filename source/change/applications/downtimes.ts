@@ -6,7 +6,7 @@ import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedDowntime } from '../../journal/outage.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { distinctNames, type Summary } from '../describe/row.ts';
+import { distinctNames, type Summary } from '../row.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import type { Baseline } from './baseline.ts';
 import { isContainer, savedBaseline } from './baseline.ts';

@@ -5,15 +5,15 @@ import type { ApplicationFacts } from '../../host/applications/application-facts
 import { isFinishedWork } from '../../host/applications/dependents.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { describeLeftByReboot, leftByReboot } from '../checks/network/containers.ts';
-import { distinctNames, listOrCount, type Placed, type Row } from '../describe/row.ts';
+import { applicationsOn, containersStoppingWithWeave } from '../checks/running.ts';
+import { distinctNames, listOrCount, type Placed, type Row } from '../row.ts';
 import { hostsOfTurns, isMaintenance, leavingHosts, restartedHosts, type Turn } from '../steps/turn.ts';
 import { findAtRisk } from './additions/at-risk.ts';
 import { describeAtRisk, listSome } from './additions/describe.ts';
 import { LONG_INTERVAL } from './health.ts';
+import { describeLeftByReboot, leftByReboot } from './left-by-reboot.ts';
 import { listApplications } from './list.ts';
 import { runningDependents } from './plan.ts';
-import { applicationsOn, containersStoppingWithWeave } from './running.ts';
 import { runningContainers, workloadOn } from './workload.ts';
 
 // What a plan says will happen to the applications: as rows for people, and as the sentences of its JSON.

@@ -6,6 +6,8 @@ import { type Check, type CheckContext, checkOn, onlyInPlan, readsOn } from '../
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { asResult, block, type CheckIssue, isBlocking, warn } from '../checks/result.ts';
+import { whyUnlisted } from '../checks/running.ts';
+import { decisionState, isAccepted, isWaived, type NamedOnHost, saveDecision } from '../decisions.ts';
 import { describeDebt } from '../hooks/debt.ts';
 import { hooksOn } from '../hooks/state.ts';
 import { savedOutages } from '../outages/outages.ts';
@@ -13,11 +15,16 @@ import { changeState, type SavedState } from '../saved-state.ts';
 import { listSome } from './additions/describe.ts';
 import { isInTurn } from './baseline.ts';
 import { compareOn } from './compare.ts';
-import { decisionState, isAccepted, isWaived, type NamedOnHost, saveDecision } from './decisions.ts';
 import { isAbsence } from './health.ts';
 import { listApplications } from './list.ts';
-import { findAtStake, findOut, findUnattended, type OutApplication, TIES } from './out-elsewhere.ts';
-import { whyUnlisted } from './running.ts';
+import {
+  applicationsAtStake,
+  findAtStake,
+  findOut,
+  findUnattended,
+  type OutApplication,
+  TIES,
+} from './out-elsewhere.ts';
 import { workloadOn } from './workload.ts';
 
 // Holds a stop back while something is out elsewhere: an application, a drained host, or what can't be read.
@@ -45,7 +52,7 @@ function runsWeave(context: CheckContext, id: HostAddress): boolean {
 /** Whether a stop of weave there takes anything away that runs now, or that may. */
 export const hasAnythingAtStake = (context: CheckContext, id: HostAddress): boolean =>
   runsWeave(context, id) &&
-  (listApplications(workloadOn(context, id)).length > 0 || whyUnlisted(context, id) !== null);
+  (applicationsAtStake(context, id).length > 0 || whyUnlisted(context, id) !== null);
 
 /** A drained host matters to any stop, since its hooks may serve what no list of applications has. */
 const findDrained = (context: CheckContext, stops: Stops, peers: readonly HostAddress[]): Risks['drained'] =>

@@ -2,14 +2,14 @@ import { clean } from '../../base/text/clean.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { splitFirstWord } from '../../host/probe-fields.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { applicationsOn } from '../checks/running.ts';
+import { decisionState } from '../decisions.ts';
 import { defineState, flagField, type SavedState, saveEach, withoutFields } from '../saved-state.ts';
 import { crowdsLockRecord } from './additions/saved-additions.ts';
 import { addressState } from './addresses.ts';
 import { baselineState, NEVER_STOPPED, saveBaseline, savedBaseline } from './baseline.ts';
-import { decisionState } from './decisions.ts';
 import { downtimeState } from './downtimes.ts';
 import { endedState } from './ended.ts';
-import { applicationsOn } from './running.ts';
 
 // The lock record has room for the applications of a small site only. In a larger one, each host keeps its own part of
 // the saved state in a file, from which whoever resumes takes it back.

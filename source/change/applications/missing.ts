@@ -2,10 +2,10 @@ import { endSentence } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { isAccepted, isWaived } from '../decisions.ts';
 import { repairCommands } from './advice.ts';
 import { type Application, isOwed, NEVER_STOPPED, savedBaseline } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
-import { isAccepted, isWaived } from './decisions.ts';
 import { type Absence, isAbsence } from './health.ts';
 
 // Decides what a change does about each application that is not back.

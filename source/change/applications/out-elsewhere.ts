@@ -4,9 +4,10 @@ import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { isContainer, type Role, savedBaseline } from './baseline.ts';
+import type { NamedOnHost } from '../decisions.ts';
+import { hooksOn } from '../hooks/state.ts';
+import { type Application, isContainer, type Role, savedBaseline } from './baseline.ts';
 import { compareOn, judgeNow, START_TIME } from './compare.ts';
-import type { NamedOnHost } from './decisions.ts';
 import { type Absence, isAbsence, unitFault, type Verdict } from './health.ts';
 import { LONG_RUN, listApplications, roleOfUnit } from './list.ts';
 import { findMissing } from './missing.ts';
@@ -34,12 +35,21 @@ const sharesName = (a: Suspect, b: Suspect): boolean =>
 /** What runs on a host that is to stop, with the addresses that it is connected to. */
 export type AtStake = Suspect & NamedOnHost & { readonly role: Role; readonly remotes: readonly string[] };
 
+/** Returns the applications of a host that is to stop. What its drain has stopped counts, since a "no" brings that back. */
+export function applicationsAtStake(context: CheckContext, host: HostAddress): readonly Application[] {
+  const running = listApplications(workloadOn(context, host));
+  if (hooksOn(context, host)?.drain?.stoppedAt !== null) return running;
+  const before = savedBaseline(context.saved, host)?.applications ?? [];
+  const isGone = ({ name, role }: Application) => role !== 'job' && running.every((one) => one.name !== name);
+  return [...running, ...before.filter(isGone)];
+}
+
 export function findAtStake(context: CheckContext, host: HostAddress): readonly AtStake[] {
   const workload = workloadOn(context, host);
   const containers = new Map(workload.containers?.map((one) => [one.id, one]));
   const sockets = knownValue(lookUpHost(context, host).facts?.sockets)?.open ?? [];
   const socketsOf = Map.groupBy(sockets, ({ containerId }) => containerId);
-  return listApplications(workload).map((one) => {
+  return applicationsAtStake(context, host).map((one) => {
     const id = isContainer(one) ? one.id : '';
     const remotes = (socketsOf.get(id) ?? []).map(({ address }) => address);
     return { ...containers.get(id), ...one, host, remotes };

@@ -9,11 +9,13 @@ import type { GapSubject } from '../../host/facts/subjects.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitsFile } from '../../remote/restore.ts';
 import { typedPath } from '../../remote/typed-line.ts';
+import { typedSystemctl } from '../../remote/unit.ts';
 import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check.ts';
 import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
 import { type CheckIssue, warn, withCommands } from '../checks/result.ts';
+import { applicationsOn } from '../checks/running.ts';
 import { hostAddresses } from '../steps/step.ts';
 import {
   type ChangeScope,
@@ -24,8 +26,7 @@ import {
   restartedHosts,
 } from '../steps/turn.ts';
 import { listSome } from './additions/describe.ts';
-import { applicationsOn } from './running.ts';
-import { owedUnits, type StoppingChange, typedSystemctl } from './stopped-units.ts';
+import { owedUnits, type StoppingChange } from './stopped-units.ts';
 
 // The warnings of a plan about the applications.
 

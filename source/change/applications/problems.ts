@@ -1,9 +1,9 @@
 import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { applicationsOn } from '../checks/running.ts';
 import { NEVER_STOPPED, savedBaseline } from './baseline.ts';
 import { explain, findMissing } from './missing.ts';
-import { applicationsOn } from './running.ts';
 import { describeLoss, describePartialList } from './wait.ts';
 
 // What the end of a change leaves to a person of the applications.

@@ -5,10 +5,12 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isContainerId } from '../../host/unattached-containers.ts';
 import type { Command } from '../../remote/command.ts';
 import { restoreApplications } from '../../remote/restore.ts';
+import { typedSystemctl } from '../../remote/unit.ts';
 import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check.ts';
 import { checkFactsOfEach, isWeaveStopped } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { inconclusive } from '../checks/result.ts';
+import { unitOn } from '../checks/running.ts';
 import { isRebooted, lockHeldOnAll } from '../checks/service/service.ts';
 import { plannedHosts } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -37,11 +39,9 @@ import {
   saveAdditions,
   savedAdditions,
 } from './additions/saved-additions.ts';
-import { unitOn } from './running.ts';
 import {
   restoresUnits,
   type StoppingChange,
-  typedSystemctl,
   unitState,
   unitsToRestore,
   unstartedUnits,

@@ -9,12 +9,11 @@ import {
 } from '../../host/applications/dependents.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { quote } from '../../remote/quote.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
+import { applicationsOn, containerStatesOn, readingTime, unitOn } from '../checks/running.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { unitFault } from './health.ts';
-import { applicationsOn, containerStatesOn, readingTime, unitOn } from './running.ts';
 
 // The host notes in a file which units its stop of weave takes down, and starts them from there. So it needs no console
 // for that, and a later change can finish the work of one that was given up.
@@ -113,7 +112,3 @@ export function formatUnitsToKeep(
     ),
   ];
 }
-
-/** Returns a line for a person to paste, such as `systemctl start shop.service`. */
-export const typedSystemctl = (...words: readonly string[]): string =>
-  ['systemctl', ...words].map(quote).join(' ');

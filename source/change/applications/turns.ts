@@ -2,6 +2,8 @@ import type { Millis } from '../../base/time.ts';
 import { isBatchJob } from '../../host/applications/dependents.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { hostTime, whyUnlisted } from '../checks/running.ts';
+import { saveDecision } from '../decisions.ts';
 import type { SavedState } from '../saved-state.ts';
 import { saveAddressChanges } from './addresses.ts';
 import {
@@ -15,14 +17,12 @@ import {
   savedBaseline,
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
-import { saveDecision } from './decisions.ts';
 import { downtimeState, saveDowntimes } from './downtimes.ts';
 import { endedState } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
 import { isListOnHost } from './host-lists.ts';
 import { listApplications } from './list.ts';
-import { hostTime, whyUnlisted } from './running.ts';
 import { owedUnits, type StoppingChange } from './stopped-units.ts';
 import { WHOLE_LIST } from './wait.ts';
 import { workloadOn } from './workload.ts';

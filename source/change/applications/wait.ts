@@ -12,9 +12,9 @@ import {
   warn,
   withCommands,
 } from '../checks/result.ts';
+import { isWaived, saveDecision } from '../decisions.ts';
 import type { SavedState } from '../saved-state.ts';
 import { expectedUnits, isContainer, savedBaseline } from './baseline.ts';
-import { isWaived, saveDecision } from './decisions.ts';
 import { containerFault } from './health.ts';
 import { explain, findMissing, type Missing } from './missing.ts';
 import { nameStem, runningContainers, workloadOn } from './workload.ts';

@@ -8,7 +8,7 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { readingTime } from './running.ts';
+import { readingTime } from '../checks/running.ts';
 
 /** A container as Docker and weave see it together. */
 export type SeenContainer = ContainerState & {

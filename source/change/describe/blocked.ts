@@ -4,6 +4,7 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { type CheckRecord, resultTexts } from '../checks/result.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
+import { titleOfChange } from '../engine/titles.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
@@ -19,7 +20,6 @@ import {
   skipAction,
 } from './panel.ts';
 import { distinctReasons } from './reasons.ts';
-import { titleOfChange } from './titles.ts';
 import { waitingPanel } from './waiting.ts';
 import { warningPanel } from './warnings.ts';
 

@@ -8,9 +8,10 @@ import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks, stepsTitle, tasksToConfirm } from '../engine/tasks.ts';
+import { formatStepHosts } from '../engine/titles.ts';
 import { beginsJob } from '../steps/job.ts';
 import { type Step, stepCommands } from '../steps/step.ts';
-import { collapsedFileLines, effectLines, formatStepHosts } from './effects.ts';
+import { collapsedFileLines, effectLines } from './effects.ts';
 import {
   type DraftLine,
   indentedLine,

@@ -7,11 +7,12 @@ import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
+import { currentOutages } from '../engine/run-outages.ts';
 import { currentTask, hostCount } from '../engine/tasks.ts';
+import { renderForRun } from '../engine/titles.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
-import { currentOutages } from '../outages/run-outages.ts';
 import type { Step } from '../steps/step.ts';
 import { blockedPanel, type LikelyCause } from './blocked.ts';
 import { checkingPanel } from './checking.ts';
@@ -23,7 +24,6 @@ import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } fr
 import { planPanel } from './plan-panel.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
-import { renderForRun } from './titles.ts';
 import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index

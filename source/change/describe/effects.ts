@@ -5,10 +5,10 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/tasks.ts';
-import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
+import { formatStepHosts, renderForRun } from '../engine/titles.ts';
+import { commandOf, receivingHosts, type Step, stepCommands, stepDiff } from '../steps/step.ts';
 import { diffLine, diffLines } from './diff-lines.ts';
 import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';
-import { renderForRun } from './titles.ts';
 
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
@@ -19,10 +19,6 @@ export const shownPath = (run: Run, step: Step): string | undefined => {
   const file = commandOf(step)?.file;
   return file && renderForRun(run, pathRef(step.on ?? '', file.path));
 };
-
-/** Returns the names of the hosts that `steps` run on, as a list. */
-export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
-  renderForRun(run, allHostRefs(new Set(steps.flatMap(stepHosts))));
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
 const stepDiffLines = (run: Run, step: Step): readonly string[] => {

@@ -11,8 +11,8 @@ import { readLoggedUndo } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
 import { finalClosedEntry } from '../history/sessions.ts';
 import { summarizeOutages } from '../outages/describe.ts';
+import { fitRow, type Summary } from '../row.ts';
 import { type LabeledValue, recordFacts, warningFacts, withoutEmptyValues } from './record.ts';
-import { fitRow, type Summary } from './row.ts';
 
 // The rows of a change's last screen, which people copy into a ticket. Unlike the full record, they say each thing
 // once, and leave out what did not happen.

@@ -11,8 +11,8 @@ import {
   isSafeToAbandon,
   needsNoResume,
 } from '../engine/stop-rules.ts';
+import { runNames } from '../engine/titles.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
-import { runNames } from './titles.ts';
 
 // The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are
 // messages that hold hosts and commands as data. `renderPanel` then turns these into strings.

@@ -7,6 +7,8 @@ import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, type Task, tasksToConfirm } from '../engine/tasks.ts';
+import { fullTitle, renderForRun } from '../engine/titles.ts';
+import { fitRow } from '../row.ts';
 import { commandOf, hostAddresses, maintenanceOf, optionalReason, type Step } from '../steps/step.ts';
 import { shownPath } from './effects.ts';
 import {
@@ -22,8 +24,6 @@ import {
 import { aboutLines } from './plan.ts';
 import { describeRowGaps, LABEL_WIDTH, paddedLabel, planRows } from './plan-rows.ts';
 import { isIrreversible } from './risks.ts';
-import { fitRow } from './row.ts';
-import { fullTitle, renderForRun } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
 // The plan of a change on the screen: what is wrong, what will happen, and the steps.

@@ -9,10 +9,10 @@ import { describeContainers } from '../checks/network/containers.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
+import { listOrCount, type Row } from '../row.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses, maintenanceOf } from '../steps/step.ts';
 import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages } from './risks.ts';
-import { listOrCount, type Row } from './row.ts';
 
 // What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.
 // These rows are never compared with a saved plan. A risk is the warning of a check instead.

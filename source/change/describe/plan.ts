@@ -11,14 +11,14 @@ import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import { runPreconditions } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, type Task, taskNumber, tasksToConfirm } from '../engine/tasks.ts';
+import { formatStepHosts, fullTitle, renderForRun, runNames } from '../engine/titles.ts';
 import type { Procedure } from '../procedure.ts';
 import { type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
-import { effectLines, formatStepHosts, hasKnownEffect } from './effects.ts';
+import { effectLines, hasKnownEffect } from './effects.ts';
 import { describeRowGaps, LABEL_WIDTH, paddedLabel, planRows } from './plan-rows.ts';
 import { distinctReasons } from './reasons.ts';
 import { isIrreversible } from './risks.ts';
-import { fullTitle, renderForRun, runNames } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
 // The plan of a change as `plan` prints it: what blocks, what is risky, what will happen, and the steps.

@@ -13,6 +13,7 @@ import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
 import { isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
+import { hostName } from '../engine/titles.ts';
 import { savedOutages } from '../outages/outages.ts';
 import { beginsJob } from '../steps/job.ts';
 import { commandOf, type Progress, type Step, stableTime, stepHosts } from '../steps/step.ts';
@@ -31,7 +32,6 @@ import {
   skipAction,
 } from './panel.ts';
 import { withoutRepeatedReasons } from './reasons.ts';
-import { hostName } from './titles.ts';
 
 // The panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
 // it has failed. `run.at` is the index of the current step, and `step.on` is its host, or null if it has no single one.

@@ -6,9 +6,10 @@ import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
+import { formatStepHosts, renderForRun, withFullNames } from '../engine/titles.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';
-import { detailLines, effectLines, effectsForLog, formatStepHosts } from './effects.ts';
+import { detailLines, effectLines, effectsForLog } from './effects.ts';
 import {
   type DraftPanel,
   indentedLine,
@@ -27,7 +28,6 @@ import {
   describeUnfinishedStop,
   isIrreversible,
 } from './risks.ts';
-import { renderForRun, withFullNames } from './titles.ts';
 
 // Builds the question that the operator answers before a step runs, such as "Stop weave on h1?": the panel with its
 // effects and answers (`questionPanel`), and the log's record of what was confirmed (`buildConfirmation`).

@@ -4,63 +4,24 @@ import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { containersStoppingWithWeave } from '../applications/running.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
-import {
-  attachedContainers,
-  describeContainers,
-  RESTART_SECONDS,
-  unitResetsWeave,
-} from '../checks/network/containers.ts';
+import { attachedContainers, describeContainers } from '../checks/network/containers.ts';
+import { containersStoppingWithWeave } from '../checks/running.ts';
 import { isUnreachable } from '../engine/absence.ts';
+import { type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
-import { commandOf, receivingHosts, type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
-import { distinctNames } from './row.ts';
+import { distinctNames } from '../row.ts';
+import { receivingHosts, type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
 
 // Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
-// the weave network for how long. A step's action declares what it does to weave: `stops`, `starts`, `restarts` or
-// `resets`.
-
-/** A loss of the weave network for the containers of some hosts. */
-export type Outage = {
-  readonly hosts: readonly HostAddress[];
-  /** An estimate in seconds, if the same confirmation also starts weave again. `for-good` stands for any reset. */
-  readonly lasts: number | 'until-started' | 'for-good';
-};
+// the weave network for how long.
 
 /** Whether one of these steps can't be undone. */
 export const isIrreversible = ({ context }: Run, steps: readonly Step[]): boolean =>
   steps.some((step) => stepUndo(step, context).kind === 'impossible');
-
-const withEffect = (steps: readonly Step[], ...effects: readonly string[]): readonly Step[] =>
-  steps.filter((step) => effects.includes(commandOf(step)?.weave ?? ''));
-
-/** Whether the unit of a host resets weave, or any step of the change does, even one that is confirmed later. */
-const willBeReset = (run: Run, id: HostAddress): boolean => {
-  if (run.context !== null && unitResetsWeave(run.context, id)) return true;
-  return withEffect(allSteps(run), 'resets').some(({ on }) => on === id);
-};
-
-const timeUntilBack = (steps: readonly Step[]): Outage['lasts'] => {
-  // Peers that restart together get one command. A single peer gets a stop and a start.
-  if (withEffect(steps, 'restarts').length > 0) return RESTART_SECONDS.together;
-  if (withEffect(steps, 'starts').length > 0) return RESTART_SECONDS.alone;
-  return 'until-started';
-};
-
-/** Returns the outages caused by `steps`, which a person confirms together. None if they leave weave running. */
-export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] => {
-  const disruptive = withEffect(steps, 'stops', 'restarts', 'resets');
-  const hosts = [...new Set(disruptive.flatMap((step) => receivingHosts(step, run.context)))];
-  const outages: Outage[] = [
-    { hosts: hosts.filter((id) => willBeReset(run, id)), lasts: 'for-good' },
-    { hosts: hosts.filter((id) => !willBeReset(run, id)), lasts: timeUntilBack(steps) },
-  ];
-  return outages.filter((outage) => outage.hosts.length > 0);
-};
 
 /** Returns the outages of a whole change, with those of the same length as one. `order` is a clause about their hosts. */
 export function plannedOutages(

@@ -4,6 +4,7 @@ import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, resultKey, resultTexts } from '../checks/result.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
+import { titleOfChange } from '../engine/titles.ts';
 import { detailLines } from './effects.ts';
 import {
   choiceAction,
@@ -15,7 +16,6 @@ import {
   panel,
   panelAction,
 } from './panel.ts';
-import { titleOfChange } from './titles.ts';
 
 // The operator must accept the warnings of a step's checks before the step can run. This file merges warnings that say
 // the same of different hosts, and builds the panel that asks to accept one.

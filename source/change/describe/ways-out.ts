@@ -6,14 +6,14 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { hostsInTheWay, isUnreachable, reliesOnLeftOutHost, withoutHosts } from '../engine/absence.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
+import { currentOutages } from '../engine/run-outages.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { canGiveUp, needsNoResume } from '../engine/stop-rules.ts';
+import { titleOfChange } from '../engine/titles.ts';
 import { summarizeProgress } from '../history/handover.ts';
 import { seemsDead } from '../history/next-change.ts';
 import { describeNextSteps, hostsToRemove, wayBackOf } from '../history/next-steps.ts';
-import { currentOutages } from '../outages/run-outages.ts';
 import { type DraftPanel, line, type PanelAction, panelAction } from './panel.ts';
-import { titleOfChange } from './titles.ts';
 
 // The two ways out of a step that doesn't come to an end: going on without a host, and giving the change up.
 

@@ -3,13 +3,13 @@ import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { CheckRecord } from '../checks/result.ts';
-import { withSettledOutages } from '../outages/run-outages.ts';
 import { hostsToRead } from '../steps/reads.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import { batchCandidates } from './batch.ts';
 import { outcomeFromJob } from './job.ts';
 import { recordEffect } from './record-state.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
+import { withSettledOutages } from './run-outages.ts';
 import {
   allSteps,
   currentStep,

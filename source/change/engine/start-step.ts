@@ -3,11 +3,11 @@ import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
-import { withOutagesOfStep } from '../outages/run-outages.ts';
 import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import { startDrain } from './drain.ts';
 import { withRestOfJob } from './job.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
+import { withOutagesOfStep } from './run-outages.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
 import { maxContextAge, readHostsEffect } from './step-readings.ts';
 

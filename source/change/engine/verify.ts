@@ -9,8 +9,6 @@ import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { allPass } from '../checks/result.ts';
-import { isOnlyRetryLeft, wasOnlyDrained, withMissedRestart } from '../outages/missed-restart.ts';
-import { withoutOutagesOfStep } from '../outages/run-outages.ts';
 import { hostsToVerify } from '../steps/reads.ts';
 import {
   commandOf,
@@ -20,8 +18,10 @@ import {
   stableTime,
   trafficOf,
 } from '../steps/step.ts';
+import { isOnlyRetryLeft, wasOnlyDrained, withMissedRestart } from './missed-restart.ts';
 import { didNotRun, type StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
+import { withoutOutagesOfStep } from './run-outages.ts';
 import { checkWithEarlierReadings, enterStep, markStepVerified } from './run-steps.ts';
 import {
   allSteps,

@@ -13,6 +13,12 @@ import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeEnded } from '../applications/ended.ts';
 import { describeMissingApplications } from '../applications/problems.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { isRollingBack } from '../engine/rollback.ts';
+import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
+import { currentOutages } from '../engine/run-outages.ts';
+import { allSteps, currentStep } from '../engine/run-update.ts';
+import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
+import { currentTask, taskOfStep } from '../engine/tasks.ts';
 import {
   currentTaskTitle,
   fullTitle,
@@ -20,18 +26,12 @@ import {
   renderForRun,
   runNames,
   withFullNames,
-} from '../describe/titles.ts';
-import { isRollingBack } from '../engine/rollback.ts';
-import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
-import { allSteps, currentStep } from '../engine/run-update.ts';
-import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
-import { currentTask, taskOfStep } from '../engine/tasks.ts';
-import { describeDebts } from '../hooks/debt.ts';
-import { currentOutages } from '../outages/run-outages.ts';
+} from '../engine/titles.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
+import { describeDebts } from './debts.ts';
 import { changedNotes, downtimeFields } from './deltas.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames, loggedOutages } from './log-reader.ts';

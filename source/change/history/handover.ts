@@ -2,15 +2,14 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { type Handover, shortenForHandover } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
-import { formatStepHosts } from '../describe/effects.ts';
-import { renderForRun, withFullNames } from '../describe/titles.ts';
 import { mayHaveRunInJob } from '../engine/job.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps, runsOwnCommand } from '../engine/run-update.ts';
 import { buildTasks, hostCount, stepsTitle } from '../engine/tasks.ts';
-import { debtorsOf } from '../hooks/debt.ts';
+import { formatStepHosts, renderForRun, withFullNames } from '../engine/titles.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
 import { loggedAcceptances } from './acceptances.ts';
+import { debtorsOf } from './debts.ts';
 import { loggedOperators } from './sessions.ts';
 
 // A change can be interrupted and then resumed by another operator, on another machine. The "handover" is the summary

@@ -3,12 +3,12 @@ import { changedHosts } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
+import { currentOutages } from '../engine/run-outages.ts';
 import { needsNoResume } from '../engine/stop-rules.ts';
-import { debtorsOf, describeDebts } from '../hooks/debt.ts';
-import { currentOutages } from '../outages/run-outages.ts';
 import { formatArguments } from '../params.ts';
 import { isChangeKind, procedures } from '../procedures/index.ts';
 import { changeState } from '../saved-state.ts';
+import { debtorsOf, describeDebts } from './debts.ts';
 import {
   commandOfChange,
   describeFinishing,

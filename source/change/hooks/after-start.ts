@@ -3,7 +3,6 @@ import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { afterStartCommand } from '../../remote/hooks.ts';
-import { restoresUnits } from '../applications/stopped-units.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
@@ -52,10 +51,13 @@ export const hostsWithAfterStart = (turn: Turn, { hosts, saved }: ChangeScope): 
 };
 
 /** Returns the step that puts the hosts of a turn back into service, in the group of their start. */
-export function afterStartStep(turn: Turn, change: ChangeScope): Step | undefined {
+export function afterStartStep(
+  turn: Turn,
+  change: ChangeScope,
+  awaitsUnits: (id: HostAddress) => boolean,
+): Step | undefined {
   const [start, hosts] = [startOf(turn), hostsWithAfterStart(turn, change)];
   if (start === undefined || hosts.length === 0) return undefined;
-  const { saved } = change;
   const ids = hostAddresses(hosts);
   const occasion = occasionOf(turn, change);
   const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
@@ -63,7 +65,7 @@ export function afterStartStep(turn: Turn, change: ChangeScope): Step | undefine
   // Whoever tries again has been told of a unit that is down.
   const command = (host: HostConfig, context: CheckContext) =>
     afterStartCommand(host, occasion, {
-      awaitsUnits: restoresUnits(saved, host.address) && !hasFailed(host.address, context),
+      awaitsUnits: awaitsUnits(host.address) && !hasFailed(host.address, context),
     });
   const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
   const { on, group } = start;
@@ -94,8 +96,7 @@ export function afterStartStep(turn: Turn, change: ChangeScope): Step | undefine
       ...(on === null
         ? parallelAction(hosts, command, { retry: { isDone: isPaid, title: titleFor } })
         : commandAction((context) => command(requireHost(hosts, on), context))),
-      inJob: (id) =>
-        afterStartCommand(requireHost(hosts, id), occasion, { awaitsUnits: restoresUnits(saved, id) }),
+      inJob: (id) => afterStartCommand(requireHost(hosts, id), occasion, { awaitsUnits: awaitsUnits(id) }),
       alsoConfirmed: (context) => ids.map((id) => findHook(context, id, 'after-start')?.digest),
     },
     postconditions: [nothingIsOwed(ids)],

@@ -2,10 +2,10 @@ import { knownValue } from '../../host/facts/known.ts';
 import { HOOK_NAMES, type Hook, type HookFacts, type HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
-import { isWaived } from '../applications/decisions.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import type { AwaitedApplication } from '../checks/result.ts';
+import { isWaived } from '../decisions.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { type ChangeScope, type Turn, turnHosts } from '../steps/turn.ts';
 

@@ -2,7 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { formatCount, listHosts } from '../../base/text/formatting.ts';
 import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
-import type { Summary } from '../describe/row.ts';
+import type { Summary } from '../row.ts';
 
 const timeOfDay = (isoTime: string): string => `${isoTime.slice(11, 19)} UTC`;
 

@@ -3,9 +3,10 @@ import { msg } from '../../base/text/message.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { joinCluster } from '../steps/join.ts';
+import type { AddressChoice } from '../steps/peer-entries.ts';
 import { updatePeerLists } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
-import { type AddressChoice, joinParams } from './params/cluster-address.ts';
+import { joinParams } from './params/cluster-address.ts';
 
 /**
  * Builds the steps of `add`: configure the new hosts like a peer, start weave on one after the other, then update and

@@ -1,5 +1,4 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import { describeAftermath } from '../affected/aftermath.ts';
 import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import {
@@ -11,6 +10,7 @@ import {
 import { warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
+import { describeAftermath } from '../steps/aftermath.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';

@@ -9,11 +9,11 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { joinCluster } from '../steps/join.ts';
+import type { AddressChoice } from '../steps/peer-entries.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
-import type { AddressChoice } from './params/cluster-address.ts';
 import { peerNameChoice, replaceParams } from './params/peer-name.ts';
 
 // Replacing a dead peer interleaves two changes. `dead` has the parts that give its container addresses to another peer

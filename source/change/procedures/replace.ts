@@ -1,17 +1,17 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import { describeAftermath } from '../affected/aftermath.ts';
 import { checkOfHost } from '../checks/check.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
+import { describeAftermath } from '../steps/aftermath.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
+import type { AddressChoice } from '../steps/peer-entries.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { hostAddresses, preCheck, relyingOn } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { mapTurn } from '../steps/turn.ts';
-import type { AddressChoice } from './params/cluster-address.ts';
 import { replaceParams } from './params/peer-name.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { defineProcedure } from '../procedure.ts';
-import { rollingRestart } from '../steps/rolling-restart.ts';
 import { finalCheck, preCheck } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
+import { rollingRestart } from './rolling-restart.ts';
 
 /** Restarts every peer, one after the other. */
 export const restartAllPeers = defineProcedure({

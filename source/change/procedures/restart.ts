@@ -2,6 +2,7 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import { isLockedOut } from '../../cluster/members/locked-out.ts';
 import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
+import { warnOfContainersAtMaintenance } from '../applications/left-by-reboot.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import {
   addressesRestored,
@@ -32,10 +33,10 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { comeBackChecks, restartTurn } from '../steps/restart.ts';
-import { restartWarnings } from '../steps/rolling-restart.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
+import { restartWarnings } from './rolling-restart.ts';
 
 /**
  * Builds the steps of `restart`: stop weave on the peer, wait for work on its host if that was chosen, and
@@ -86,7 +87,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         clocksInSync(all),
         ...restartWarnings(id),
         ...(pauseForReboot ? [trafficOutlastsReboot([id])] : []),
-        warnOfContainersAtRestart([id], { mayReboot: pauseForReboot }),
+        pauseForReboot ? warnOfContainersAtMaintenance([id]) : warnOfContainersAtRestart([id]),
       ],
       expects: { hosts: others, answer: 'weave' },
       saveState: (context) => ({

@@ -21,7 +21,6 @@ import { defineState, listField, numberField, type SavedState } from '../saved-s
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, currentMtu, mtuTurns, setMtuStep } from '../steps/mtu.ts';
 import { restartTogether } from '../steps/restart-together.ts';
-import { rollingRestart } from '../steps/rolling-restart.ts';
 import {
   captureForRollback,
   describeNoRollback,
@@ -32,6 +31,7 @@ import {
 import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
+import { rollingRestart } from './rolling-restart.ts';
 
 // `set` changes variables in the environment files of all peers. Its "rollout" is how the new values take effect: by
 // a restart or reboot of one peer after the other, or by a restart of all peers together. The rollout `mtu` is a

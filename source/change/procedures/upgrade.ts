@@ -60,9 +60,9 @@ import {
 import { finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
 import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
 import { nothingToUndo, undoByHand } from '../steps/undo.ts';
+import type { UpgradeTarget } from '../steps/upgrade-supply.ts';
 import { describeSource, distributeReleaseSteps } from '../steps/upgrade-supply.ts';
 import { findJobPart } from '../turn/job-record.ts';
-import type { UpgradeTarget } from './params/upgrade.ts';
 import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 
 // Weave is installed as one shell script, `weave`, which launches the Docker images of its release. An upgrade puts

@@ -24,13 +24,19 @@ import type { CheckContext } from '../checks/check.ts';
 import { factsOfHosts, lookUpHost } from '../checks/host-lookup.ts';
 import { givenAddressIssue, unclearAddressIssue } from '../checks/network/cluster-address.ts';
 import type { PeerEntries } from '../checks/network/network.ts';
-import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { hostAddresses, requireHost } from './step.ts';
 
 // Chooses the "entry" of a host: its name or address in PEERS. The entry may differ from the SSH address, as when we
 // log in to `web3` but the peers reach it at 10.0.1.13. `candidates` lists the possible
 // entries, which the hosts then try to resolve and connect to. `chosen` picks one entry for each host from the
 // results, and `issue` reports any problem with it.
+
+/** The values of `--address` and `--network`. If neither is given, the network of the existing peers is used. */
+export type AddressChoice = {
+  /** One address for each new host, in their order. */
+  readonly addresses?: readonly string[];
+  readonly network?: string;
+};
 
 /** How PEERS will name each host of a change (its "entry"), with the lines that the plan shows about that. */
 type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };

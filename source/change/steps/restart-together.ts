@@ -5,7 +5,6 @@ import { restartStartsTooMuch } from '../../host/applications/dependents.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
-import { applicationsOn } from '../applications/running.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import { addressesRestored, peerNameUnchanged } from '../checks/addresses/addresses-at-restart.ts';
 import { type CheckContext, combineChecks, warningsAs } from '../checks/check.ts';
@@ -24,6 +23,7 @@ import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
+import { applicationsOn } from '../checks/running.ts';
 import {
   lockHeldOnAll,
   managedBySystemd,

@@ -1,6 +1,7 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import type { HostConfig } from '../../host/inventory.ts';
-import { downloadUrl } from '../../host/release.ts';
+import type { Secret } from '../../base/text/secret.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { downloadUrl, type Release } from '../../host/release.ts';
 import {
   EXIT_HOST_UNCHANGED,
   loadImages,
@@ -31,13 +32,29 @@ import {
   targetScriptPresent,
   upgradeFactsOf,
 } from '../checks/service/upgrade.ts';
-import type { UpgradeTarget } from '../procedures/params/upgrade.ts';
 import { commandAction } from './action.ts';
 import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // A release of weave is the `weave` script and its Docker images. These steps bring both to every peer before any is
 // stopped. What a peer can't fetch by itself is piped to it through this console, from a host that has it (a "donor").
+
+/**
+ * The release that an upgrade or rollback installs, and where its script comes from. The lock record stores all but
+ * `text`.
+ */
+export type UpgradeTarget = {
+  readonly release: Release;
+  readonly source: 'file' | 'host' | 'download';
+  /** The path of the file, or the address of the host. Empty for a download. */
+  readonly from: string;
+  /** The text of the script. Only the console that read the file has it, and others copy the script from a peer. */
+  readonly text?: Secret;
+  /** The peers that are out of service. They get the release first. */
+  readonly down: readonly HostAddress[];
+  /** The one peer to roll back, if not all. */
+  readonly only?: HostAddress;
+};
 
 /** What an upgrade must bring to the peers, and from where. */
 type Supply = {

@@ -1,5 +1,6 @@
 import { awaitingContainers, containersStep, notingContainers } from '../applications/left-behind.ts';
 import { keepingForRestore, lateRestoreSteps, restoreAfter } from '../applications/steps.ts';
+import { restoresUnits } from '../applications/stopped-units.ts';
 import { capturing } from '../applications/watch.ts';
 import { afterStartStep } from '../hooks/after-start.ts';
 import { drainedFirst, owingAfterStart } from '../hooks/before-stop.ts';
@@ -36,7 +37,8 @@ function stagesOf(declared: Turn, scope: Scope): readonly (readonly Step[])[] {
   const start = turn.start && notingContainers(owingAfterStart(turn.start, turn, scope), turn, scope);
   const restore = restoreAfter(turn, scope);
   const containers = containersStep(turn, scope);
-  const afterStart = awaitingContainers(afterStartStep(turn, scope), turn);
+  const afterUnits = afterStartStep(turn, scope, (id) => restoresUnits(scope.saved, id));
+  const afterStart = awaitingContainers(afterUnits, turn);
 
   const covered = coveredByStop(turn, [restore, containers]);
   const stages = [

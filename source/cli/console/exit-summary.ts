@@ -3,16 +3,16 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { render, renderLines } from '../../base/text/render.ts';
 import { describeLeftDrain } from '../../change/describe/drain.ts';
 import { managedFilesAdvice } from '../../change/describe/record.ts';
-import { fullTitle, renderForRun, runNames } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
+import { currentOutages } from '../../change/engine/run-outages.ts';
 import { runsOwnCommand } from '../../change/engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { buildTasks, currentTask, hostCount, taskPosition } from '../../change/engine/tasks.ts';
+import { fullTitle, renderForRun, runNames } from '../../change/engine/titles.ts';
 import { summarizeProgress } from '../../change/history/handover.ts';
 import { type ChangeEvidence, type ObservedLock, reconcileRecord } from '../../change/history/reconcile.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../change/history/record.ts';
 import { describeOpenOutages } from '../../change/outages/describe.ts';
-import { currentOutages } from '../../change/outages/run-outages.ts';
 import type { Step } from '../../change/steps/step.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';

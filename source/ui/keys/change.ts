@@ -1,7 +1,6 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { hasNoNewCause } from '../../change/checks/result.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
-import { renderForRun, withFullNames } from '../../change/describe/titles.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
@@ -11,6 +10,7 @@ import type { Run } from '../../change/engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
 import { canGiveUp, hasChangedNothing } from '../../change/engine/stop-rules.ts';
 import { stepsTitle } from '../../change/engine/tasks.ts';
+import { renderForRun, withFullNames } from '../../change/engine/titles.ts';
 import { type NextChange, removalOfDead } from '../../change/history/next-change.ts';
 import { hostsToRemove, wayBackOf } from '../../change/history/next-steps.ts';
 import type { Arguments } from '../../change/params.ts';

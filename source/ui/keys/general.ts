@@ -1,8 +1,8 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { describeLeftDrain } from '../../change/describe/drain.ts';
-import { hostName, renderForRun } from '../../change/describe/titles.ts';
 import { runsOwnCommand } from '../../change/engine/run-update.ts';
 import { needsNoResume } from '../../change/engine/stop-rules.ts';
+import { hostName, renderForRun } from '../../change/engine/titles.ts';
 import { beginsJob } from '../../change/steps/job.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { validateAnswer } from '../dialogs.ts';

@@ -3,7 +3,6 @@ import { plural } from '../../base/text/formatting.ts';
 import { currentWork } from '../../change/describe/maintenance.ts';
 import { type HostTurn, hostTurns, WORK_STATES } from '../../change/describe/patch-day.ts';
 import { unpassedNote } from '../../change/describe/task-outcome.ts';
-import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/describe/titles.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import {
@@ -13,6 +12,7 @@ import {
   taskPosition,
   tasksToConfirm,
 } from '../../change/engine/tasks.ts';
+import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/engine/titles.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import {
   describePeer,

@@ -6,9 +6,9 @@ import type { Arguments, Lookups, StoredParams } from '../../../source/change/pa
 import { assignWords, defineParams, formatArguments } from '../../../source/change/params.ts';
 import { defineProcedure } from '../../../source/change/procedure.ts';
 import { rollbackParams } from '../../../source/change/procedures/params/upgrade.ts';
+import { rollingRestart } from '../../../source/change/procedures/rolling-restart.ts';
 import { editSettingsSteps } from '../../../source/change/steps/edit-settings.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
-import { rollingRestart } from '../../../source/change/steps/rolling-restart.ts';
 import { finalCheck, preCheck } from '../../../source/change/steps/step.ts';
 import { assignVariables } from '../../../source/host/startup/settings-edit.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';

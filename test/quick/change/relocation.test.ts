@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { captureDependence, describeAftermath } from '../../../source/change/affected/aftermath.ts';
-import { describeMove } from '../../../source/change/affected/relocation.ts';
+import { describeMove } from '../../../source/change/checks/network/relocation.ts';
+import { captureDependence, describeAftermath } from '../../../source/change/steps/aftermath.ts';
 import { placements } from '../../../source/host/facts/placement.ts';
 import type { ProbeFields } from '../../../source/host/probe-fields.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';

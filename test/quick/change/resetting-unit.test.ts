@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { addressesRestored } from '../../../source/change/checks/addresses/addresses-at-restart.ts';
 import { runChecks } from '../../../source/change/checks/run-checks.ts';
-import { describeOutage, outagesOf } from '../../../source/change/describe/risks.ts';
+import { describeOutage } from '../../../source/change/describe/risks.ts';
+import { outagesOf } from '../../../source/change/engine/expected-outages.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
 import { hostState } from '../../../source/change/saved-state.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';

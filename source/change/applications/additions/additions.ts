@@ -7,7 +7,7 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { isContainerId } from '../../../host/unattached-containers.ts';
 import type { CheckContext } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
-import { containerStatesOn } from '../running.ts';
+import { containerStatesOn } from '../../checks/running.ts';
 import { keptUnitsOn } from '../stopped-units.ts';
 
 // "Additions" are what people add to a running weave: DNS names by `weave dns-add`, and addresses of the host itself by

@@ -8,6 +8,7 @@ import {
   reportsSeeingPeer,
 } from '../../../cluster/ipam/owners.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { typedSystemctl } from '../../../remote/unit.ts';
 import {
   countOwnedAddresses,
   hasFault,
@@ -16,7 +17,6 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../../weave/peer-report.ts';
-import { typedSystemctl } from '../../applications/stopped-units.ts';
 import { changeState, removalState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check } from '../check.ts';
 import {

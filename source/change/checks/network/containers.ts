@@ -1,20 +1,15 @@
 import { formatCount, listHosts, plural } from '../../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
-import { findDependents } from '../../../host/applications/dependents.ts';
-import { isUp } from '../../../host/applications/units.ts';
 import type { Container } from '../../../host/containers.ts';
 import { countContainers, survivesReset } from '../../../host/containers.ts';
 import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
-import { describeWhenToMove } from '../../affected/relocation.ts';
-import { listApplications } from '../../applications/list.ts';
-import { applicationsOn, containerStatesOn, unitOn } from '../../applications/running.ts';
-import { runningContainers, workloadOn } from '../../applications/workload.ts';
 import { type Check, type CheckContext, check, readsOn, withReads } from '../check.ts';
 import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, warn } from '../result.ts';
+import { describeWhenToMove } from './relocation.ts';
 
 // Warns of the containers that don't get the weave network back by themselves after a change. That depends on
 // the `method` by which each joined: `weave attach`, weave's Docker API `proxy`, or its Docker network `plugin`.
@@ -22,7 +17,7 @@ import { type CheckIssue, warn } from '../result.ts';
 /** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
 
-const listSome = (names: readonly string[], separator = ' ', total = names.length): string => {
+export const listSome = (names: readonly string[], separator = ' ', total = names.length): string => {
   const listed = names.slice(0, NAMED_CONTAINERS).join(separator);
   return total > NAMED_CONTAINERS ? `${listed} and ${formatCount(total - NAMED_CONTAINERS)} more` : listed;
 };
@@ -54,28 +49,6 @@ export const describeContainers = (context: CheckContext, ids: readonly HostAddr
   return { containers, total, names: listSome(names, ' ', total), occupied };
 };
 
-/** Returns why a container won't be on the weave network after a reboot of its host; null if it will. */
-const whyLostByReboot = ({ method, restartPolicy }: Container): string | null => {
-  if (method === 'attach') return 'attached by hand';
-  // At boot, Docker needs the plugin to start this container, and gives up before systemd has started weave.
-  if (method === 'plugin') return 'on --net weave';
-  if (restartPolicy === null) return 'restart policy not known';
-  if (restartPolicy === 'always' || restartPolicy === 'unless-stopped') return null;
-  return `restart policy ${restartPolicy}`;
-};
-
-/** Whether a unit starts the container after a reboot: at boot once weave runs, or because the change starts it. */
-function isStartedByUnit(context: CheckContext, id: HostAddress, container: Container): boolean {
-  const facts = applicationsOn(context, id);
-  const owner = unitOn(
-    context,
-    id,
-    containerStatesOn(context, id)?.find((one) => one.id === container.id)?.unit ?? null,
-  );
-  if (!facts || !owner || !isUp(owner) || owner.isTransient) return false;
-  return findDependents(facts).all.includes(owner) || (owner.isEnabled && container.method !== 'attach');
-}
-
 /** Whether the unit of a host runs `weave reset`, so that each restart deletes weave's bridge. */
 export const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
   factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
@@ -88,10 +61,10 @@ const warnIfContainersUnknown = (context: CheckContext, id: HostAddress) =>
   });
 
 /** Returns the warning about the containers of some hosts, or null if they are not at risk. */
-type ContainerRisk = (context: CheckContext, hosts: readonly HostAddress[]) => Message | null;
+export type ContainerRisk = (context: CheckContext, hosts: readonly HostAddress[]) => Message | null;
 
 /** Creates a check that gives one warning for all containers on those of `ids` that are affected. */
-const containerCheck = (
+export const containerCheck = (
   ids: readonly HostAddress[],
   title: Message,
   isAffected: (context: CheckContext, id: HostAddress) => boolean,
@@ -131,7 +104,7 @@ function describeUnstartable(context: CheckContext, hosts: readonly HostAddress[
     : '';
 }
 
-const lossByResettingUnit: ContainerRisk = (context, hosts) => {
+export const lossByResettingUnit: ContainerRisk = (context, hosts) => {
   const resetting = hosts.filter((id) => unitResetsWeave(context, id));
   const loss = describeLoss(context, resetting);
   return (
@@ -139,43 +112,6 @@ const lossByResettingUnit: ContainerRisk = (context, hosts) => {
     msg`When the unit resets weave at its restart, ${loss}. Only those of weave's proxy get it back. Start each on another host first.${describeUnstartable(context, resetting)}`
   );
 };
-
-/** Returns the services on a host that are off the weave network, and that no unit or restart policy starts again. */
-function unkeptBystanders(context: CheckContext, host: HostAddress) {
-  const workload = workloadOn(context, host);
-  const ids = listApplications(workload).flatMap((one) =>
-    one.kind === 'container' && !one.attachment && one.unit === null && one.role !== 'job' ? one.id : [],
-  );
-  return runningContainers(workload).filter((one) => ids.includes(one.id) && !one.hasRestartPolicy);
-}
-
-/** Returns the containers that a reboot leaves behind, and whether the change can offer to bring each back. */
-export const leftByReboot = (context: CheckContext, hosts: readonly HostAddress[]) =>
-  hosts.flatMap((host) => {
-    const attached = (unitResetsWeave(context, host) ? [] : attachedContainers(context, host))
-      .filter((container) => !isStartedByUnit(context, host, container))
-      .map((container) => ({ ...container, why: whyLostByReboot(container) }));
-    const others = unkeptBystanders(context, host).map((one) => ({ ...one, why: 'restart policy no' }));
-    return [...attached, ...others].flatMap(({ id, name, why }) => {
-      const state = containerStatesOn(context, host)?.find((one) => one.id === id);
-      if (why === null || state?.isTask) return [];
-      const isOffered = state !== undefined && !state.isAutoRemoved && state.unit === null;
-      return { host, name, why: state?.isAutoRemoved ? 'deleted by --rm' : why, isOffered };
-    });
-  });
-
-export function describeLeftByReboot(left: ReturnType<typeof leftByReboot>): Message | null {
-  if (left.length === 0) return null;
-  const hosts = listHosts([...new Set(left.map(({ host }) => host))]);
-  const names = listSome(
-    left.map(({ name, why }) => `${name} (${why})`),
-    ', ',
-  );
-  return msg`If you reboot ${hosts}, ${plural(left.length, 'container')} won't come back without help: ${names}.`;
-}
-
-const lossByReboot: ContainerRisk = (context, hosts) =>
-  describeLeftByReboot(leftByReboot(context, hosts).filter(({ isOffered }) => !isOffered));
 
 const lossByReset: ContainerRisk = (context, hosts) => {
   const loss = describeLoss(context, hosts);
@@ -186,26 +122,18 @@ const lossByReset: ContainerRisk = (context, hosts) => {
 };
 
 /**
- * Warns of the containers that won't be back on the weave network after a restart of weave on these hosts or, with
- * `mayReboot`, after their reboot. `isSpared` leaves out a host that turns out to need no restart.
+ * Warns of the containers that won't be back on the weave network after a restart of weave on these hosts. `isSpared`
+ * leaves out a host that turns out to need no restart.
  */
 export const warnOfContainersAtRestart = (
   ids: readonly HostAddress[],
-  {
-    mayReboot = false,
-    isSpared,
-  }: {
-    readonly mayReboot?: boolean;
-    readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean;
-  } = {},
+  { isSpared }: { readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean } = {},
 ): Check =>
   containerCheck(
     ids,
-    mayReboot
-      ? msg`Each container on ${listHosts(ids)} comes back by itself, or this change can bring it back`
-      : msg`No container on ${listHosts(ids)} needs help to come back`,
+    msg`No container on ${listHosts(ids)} needs help to come back`,
     (context, id) => !isWeaveStopped(context, id) && !isSpared?.(context, id),
-    mayReboot ? [lossByResettingUnit, lossByReboot] : [lossByResettingUnit],
+    [lossByResettingUnit],
   );
 
 /** Warns of the containers that lose the weave network when weave is reset on these hosts. */

@@ -3,16 +3,10 @@ import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { isHostIp, isIpv4Range } from '../../../host/address.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec } from '../../params.ts';
 import { defineState, listField, type SavedState, textField } from '../../saved-state.ts';
+import type { AddressChoice } from '../../steps/peer-entries.ts';
 
 // A new host may have several IP addresses. The options `--address` and `--network` choose which one goes into PEERS.
 // The choice is saved with the change, so that it can be resumed.
-
-/** The values of `--address` and `--network`. If neither is given, the network of the existing peers is used. */
-export type AddressChoice = {
-  /** One address for each new host, in their order. */
-  readonly addresses?: readonly string[];
-  readonly network?: string;
-};
 
 const choiceState = defineState({
   addresses: listField('host-addresses'),

@@ -13,15 +13,10 @@ import { NEWEST_VERSION } from '../../../host/release.ts';
 import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
 import type { Arguments, Lookups, ParamsSpec, Prompt, StoredParams } from '../../params.ts';
 import { defineState, textField } from '../../saved-state.ts';
+import type { UpgradeTarget } from '../../steps/upgrade-supply.ts';
 import { networkOption, parseNetwork, restoreAddressChoice, storeAddressChoice } from './cluster-address.ts';
 import { type NewPassword, passwordParams } from './password.ts';
-import {
-  namedSource,
-  sourceArguments,
-  storeUpgradeTarget,
-  type UpgradeTarget,
-  upgradeParams,
-} from './upgrade.ts';
+import { namedSource, sourceArguments, storeUpgradeTarget, upgradeParams } from './upgrade.ts';
 
 // The options of `create`, which sets up a new cluster. `resolve` turns the typed arguments into a stored form, which
 // lets another console resume the change, and `restore` reads a `CreateChoice` from that form.

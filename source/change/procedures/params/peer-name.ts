@@ -11,7 +11,8 @@ import { NO_PEER, PEER_NAME_OPTION, peerNameCandidates } from '../../checks/memb
 import type { Arguments, ParamsSpec } from '../../params.ts';
 import type { Checklist } from '../../procedure.ts';
 import { removalState, type SavedState } from '../../saved-state.ts';
-import { type AddressChoice, joinParams, storeAddressChoice } from './cluster-address.ts';
+import type { AddressChoice } from '../../steps/peer-entries.ts';
+import { joinParams, storeAddressChoice } from './cluster-address.ts';
 
 // If nothing tells which peer a dead host was, a person chooses among the owners of addresses that are missing.
 

@@ -23,26 +23,10 @@ import type { UpgradeFacts } from '../../../host/upgrade-facts.ts';
 import { previewDownload } from '../../../remote/upgrade.ts';
 import type { Arguments, Lookups, ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, listField, textField } from '../../saved-state.ts';
+import type { UpgradeTarget } from '../../steps/upgrade-supply.ts';
 
 // Turns the arguments of `upgrade` into the release to install. A release is identified by its `weave` script.
 // Beside the installed script, a host may have `weave.new` (staged by an upgrade) and `weave.old` (replaced by one).
-
-/**
- * The release that an upgrade or rollback installs, and where its script comes from. The lock record stores all but
- * `text`.
- */
-export type UpgradeTarget = {
-  readonly release: Release;
-  readonly source: 'file' | 'host' | 'download';
-  /** The path of the file, or the address of the host. Empty for a download. */
-  readonly from: string;
-  /** The text of the script. Only the console that read the file has it, and others copy the script from a peer. */
-  readonly text?: Secret;
-  /** The peers that are out of service. They get the release first. */
-  readonly down: readonly HostAddress[];
-  /** The one peer to roll back, if not all. */
-  readonly only?: HostAddress;
-};
 
 /** The fields of the saved state that hold an `UpgradeTarget`. */
 const targetState = defineState({

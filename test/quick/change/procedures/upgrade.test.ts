@@ -6,9 +6,9 @@ import {
   formerRelease,
   nextRelease,
   storeUpgradeTarget,
-  type UpgradeTarget,
   upgradeParams,
 } from '../../../../source/change/procedures/params/upgrade.ts';
+import type { UpgradeTarget } from '../../../../source/change/steps/upgrade-supply.ts';
 import { imageOwner, releaseImages } from '../../../../source/demo/releases.ts';
 import { describeReleaseDefaults, upgradeProgress } from '../../../../source/host/release.ts';
 import type { UpgradeFacts } from '../../../../source/host/upgrade-facts.ts';

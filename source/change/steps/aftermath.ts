@@ -1,11 +1,11 @@
 import { listUpTo } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { findAffected, findUnserved } from '../affected/affected.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
+import { pinnedContainers } from '../checks/network/relocation.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
-import { alsoReading, alsoSaving, type Step } from '../steps/step.ts';
-import { findAffected, findUnserved } from './affected.ts';
-import { pinnedContainers } from './relocation.ts';
+import { alsoReading, alsoSaving, type Step } from './step.ts';
 
 // What the removal of a peer leaves to a person: names in use that nobody serves, and fixed addresses that can move now.
 

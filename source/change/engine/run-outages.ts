@@ -2,19 +2,10 @@ import type { Millis } from '../../base/time.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
 import { payDebtLine } from '../../remote/hooks.ts';
-import { unitStart } from '../../remote/unit.ts';
+import { typedSystemctl, unitStart } from '../../remote/unit.ts';
 import { expectedUnits } from '../applications/baseline.ts';
-import { typedSystemctl } from '../applications/stopped-units.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { outagesOf } from '../describe/risks.ts';
-import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-update.ts';
 import { plannedHosts } from '../hooks/state.ts';
-import type { SavedState } from '../saved-state.ts';
-import { restOfJob } from '../steps/job.ts';
-import { restartCommand } from '../steps/restart-together.ts';
-import { receivingHosts, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
-import { restartsTogether } from './missed-restart.ts';
 import {
   beginOutage,
   type HostOutage,
@@ -23,7 +14,15 @@ import {
   savedOutages,
   settleOutage,
   withOutages,
-} from './outages.ts';
+} from '../outages/outages.ts';
+import type { SavedState } from '../saved-state.ts';
+import { restOfJob } from '../steps/job.ts';
+import { restartCommand } from '../steps/restart-together.ts';
+import { receivingHosts, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
+import { outagesOf } from './expected-outages.ts';
+import { restartsTogether } from './missed-restart.ts';
+import type { Run } from './run.ts';
+import { allSteps } from './run-update.ts';
 
 // Keeps the outages in the saved state of a run up to date.
 

@@ -1,8 +1,8 @@
-import { listUpTo, plural } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
-import { width } from '../../base/text/width.ts';
-import { fillLines } from '../../base/text/wrap-message.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import { listUpTo, plural } from '../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../base/text/message.ts';
+import { width } from '../base/text/width.ts';
+import { fillLines } from '../base/text/wrap-message.ts';
+import type { HostAddress } from '../host/inventory.ts';
 
 // The labelled rows of a plan and of the last screen, whose lists are as long as there is room.
 

@@ -5,8 +5,8 @@ import type { RelatedUnit } from '../../host/applications/units.ts';
 import { whyUnknown } from '../../host/facts/fact-gaps.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import type { CheckContext } from './check.ts';
+import { lookUpHost } from './host-lookup.ts';
 
 // What runs on a host now.
 

@@ -1,5 +1,5 @@
-import type { HostAddress } from '../../host/inventory.ts';
-import { defineState, listField, type SavedState, saveEach } from '../saved-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import { defineState, listField, type SavedState, saveEach } from './saved-state.ts';
 
 // What a person has decided about the applications of each host, by their names.
 

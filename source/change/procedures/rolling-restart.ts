@@ -1,6 +1,7 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { warnOfContainersAtMaintenance } from '../applications/left-by-reboot.ts';
 import { ownersReachable } from '../checks/addresses/addresses.ts';
 import { addressesRestored } from '../checks/addresses/addresses-at-restart.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
@@ -23,9 +24,9 @@ import {
   restartTurn,
   stopChecks,
   strictHealthChecks,
-} from './restart.ts';
-import { hostAddresses } from './step.ts';
-import type { Turn } from './turn.ts';
+} from '../steps/restart.ts';
+import { hostAddresses } from '../steps/step.ts';
+import type { Turn } from '../steps/turn.ts';
 
 // The checks and steps for restarting all peers one at a time, so that the rest of the cluster keeps working. The
 // turn of one peer is in `restart.ts`.
@@ -82,7 +83,7 @@ export const rollingRestart = (
       warnOfOnlyRelay(all),
       ...all.flatMap(restartWarnings),
       ...(pauseForReboot ? [trafficOutlastsReboot(all)] : []),
-      warnOfContainersAtRestart(all, { mayReboot: pauseForReboot }),
+      pauseForReboot ? warnOfContainersAtMaintenance(all) : warnOfContainersAtRestart(all),
       // One peer stands for all, since only one is stopped at a time.
       ...restarts.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],

@@ -1,5 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
-import type { Message } from '../../base/text/message.ts';
+import { allHostRefs, type Message } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
@@ -7,11 +7,12 @@ import { displayName } from '../../cluster/describe/peer-status.ts';
 import { pathOnHost } from '../../cluster/host-layout.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { isRollingBack } from '../engine/rollback.ts';
-import type { Run } from '../engine/run.ts';
-import { currentStep } from '../engine/run-update.ts';
-import { buildTasks, currentTask } from '../engine/tasks.ts';
 import { changeState, removalState } from '../saved-state.ts';
+import { type Step, stepHosts } from '../steps/step.ts';
+import { isRollingBack } from './rollback.ts';
+import type { Run } from './run.ts';
+import { currentStep } from './run-update.ts';
+import { buildTasks, currentTask } from './tasks.ts';
 
 // Builds the titles and host names in the texts about a change. A `Run` is the state of one change. Screens show a host
 // by its label, a shortened form of its full name.
@@ -105,3 +106,7 @@ export const fullTitle = (run: Run): string => {
 /** Returns the title of the current task, or of the current step if it is in none, with full host names. */
 export const currentTaskTitle = (run: Run): string =>
   renderForRun(withFullNames(run), (currentTask(run) ?? currentStep(run))?.title ?? '');
+
+/** Returns the names of the hosts that `steps` run on, as a list. */
+export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): string =>
+  renderForRun(run, allHostRefs(new Set(steps.flatMap(stepHosts))));

@@ -3,11 +3,11 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { wasStartedSince } from '../checks/service/together.ts';
-import type { Run } from '../engine/run.ts';
-import { currentStep } from '../engine/run-update.ts';
+import { runsOldWeave, savedOutages, withOutages } from '../outages/outages.ts';
 import { commandOf, receivingHosts, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
 import { findJobPart } from '../turn/job-record.ts';
-import { runsOldWeave, savedOutages, withOutages } from './outages.ts';
+import type { Run } from './run.ts';
+import { currentStep } from './run-update.ts';
 
 // A host that misses a restart of all peers keeps its old weave, but its containers lose the other hosts all the same.
 // If the others have a new password, they stay cut off until that host restarts, too.

@@ -1,9 +1,9 @@
-import { listUpTo } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
-import { knownValue } from '../../host/facts/known.ts';
-import type { HostAddress } from '../../host/inventory.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { listUpTo } from '../../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { knownValue } from '../../../host/facts/known.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import type { CheckContext } from '../check.ts';
+import { lookUpHost } from '../host-lookup.ts';
 
 // When the containers of a peer that is reset can move to another host. Weave refuses a fixed address elsewhere for as
 // long as that peer holds it, which it does for a while even after the container has stopped.
