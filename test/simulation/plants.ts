@@ -53,12 +53,16 @@ export const plants = {
   },
   // The end of a change keeps quiet about a fault that was there before it.
   'quiet-end': {
-    file: 'source/change/steps/prove-traffic.ts',
+    file: 'source/change/turn/final-test.ts',
     right: 'describeTrafficFaults(test, context)',
     wrong: '[]',
   },
   // after-start is no part of the job, and so needs a console.
-  'stays-drained': { file: 'source/change/hooks/after-start.ts', right: 'isAfterStart: true,', wrong: '' },
+  'stays-drained': {
+    file: 'source/change/turn/job.ts',
+    right: 'beside.length > 1 ? undefined : afterStart',
+    wrong: '',
+  },
   'quiet-debt': { file: 'source/change/history/next-steps.ts', right: '...describeDebts(run),', wrong: '' },
   'password-on-record': {
     file: 'source/change/procedures/params/password.ts',

@@ -177,6 +177,19 @@ describe('the stop itself', () => {
     expect(objections(restart, 'stop', withH1([], empty), saved)).toMatch(/^warn: store1 on h1 was deleted/);
   });
 
+  it.each([
+    [
+      'asks about a failure if the drain has stopped the replica here',
+      { change: 'x', stoppedAt: null },
+      true,
+    ],
+    ['but not if this host has nothing to lose', null, false],
+  ])('%s', (_, drain, asks) => {
+    const saved = plannedState(restart, withH1([well]));
+    const emptied = withFacts(contextAt(0, [weave()]), 'h2', { hooks: known({ ...NO_HOOKS, drain }) });
+    expect(objections(restart, 'stop', withH1([sick], emptied), saved).includes('store1 on h1')).toBe(asks);
+  });
+
   it.each<[string, readonly Lines[], RegExp]>([
     ["doesn't ask about what was accepted", [[sick], [sick]], /^$/],
     ['nor if that fails in another way', [[sick], [member('store1', STOP)]], /^$/],
