@@ -23,9 +23,10 @@ export const plants = {
   },
   'repeated-step': {
     file: 'source/session/change/send-step.ts',
-    right: 'await announceAndSend(effect, parts)',
+    right: 'await announceAndSend(effect, parts);\n  const stepCommandCount',
     wrong: `await announceAndSend(effect, parts).then((first) =>
-      first[0].outcome.kind === 'lost' ? new Promise((go) => parts.clock.after(1000, go)).then(() => announceAndSend(effect, parts)) : first)`,
+      first[0].outcome.kind === 'lost' ? new Promise((go) => parts.clock.after(1000, go)).then(() => announceAndSend(effect, parts)) : first);
+      const stepCommandCount`,
   },
   // The marks of an earlier removal are overlooked, so the next one may choose another host.
   'rmpeer-twice': {
