@@ -16,6 +16,7 @@ import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
 import type { FindingContext, RawFinding } from './finding.ts';
 import { reportDisputedPeers, reportJoinsAtBoot } from './membership/both-ways.ts';
 import { reportDebts } from './membership/debts.ts';
+import { reportUnusableDocker } from './membership/docker-outages.ts';
 import { reportMovedPeers } from './membership/moved-peers.ts';
 import { reportDuplicateHosts, reportNameCollisions } from './membership/name-collisions.ts';
 import {
@@ -133,6 +134,8 @@ export const findingTable = {
   'name-server-missing': { isAboutTraffic: true, suppressedBy: ['change'] },
   // Docker could not connect a container that has a restart policy to the network. Remedy: Start or remove it.
   'container-start-failed': { suppressedBy: ['change'] },
+  // Weave runs, but Docker hangs or doesn't run. Remedy: Run the commands in the finding.
+  'docker-unusable': {},
   // Weave has outlived a restart of Docker, so no new container can join. Remedy: Restart weave.
   'docker-lost': { suppressedBy: ['change'] },
   // Docker's network `weave`, or the container with weave's data, was deleted. Remedy: Run the command in the finding.
@@ -331,6 +334,7 @@ export const finders: readonly Finder[] = [
   reportNoCluster,
   reportHungPeers,
   reportStoppedPeers,
+  reportUnusableDocker,
   (context) => reportDrift(context).filter(({ severity }) => severity === 'critical'),
   reportUnreachableOwners,
   reportSilentPeers,

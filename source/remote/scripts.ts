@@ -14,6 +14,7 @@ import hooksLaunchDrain from './scripts/hooks/launch-drain.sh' with { type: 'tex
 import hooksPutBack from './scripts/hooks/put-back.sh' with { type: 'text' };
 import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
 import jobRun from './scripts/job/run.sh' with { type: 'text' };
+import libDocker from './scripts/lib/docker.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
@@ -31,6 +32,7 @@ import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: '
 import libLockIsLease from './scripts/lib/lock-is-lease.sh' with { type: 'text' };
 import libLockRecord from './scripts/lib/lock-record.sh' with { type: 'text' };
 import libLockRetry from './scripts/lib/lock-retry.sh' with { type: 'text' };
+import libModules from './scripts/lib/modules.sh' with { type: 'text' };
 import libPath from './scripts/lib/path.sh' with { type: 'text' };
 import libProgramFailed from './scripts/lib/program-failed.sh' with { type: 'text' };
 import libReason from './scripts/lib/reason.sh' with { type: 'text' };
@@ -43,6 +45,7 @@ import libTimeLimit from './scripts/lib/time-limit.sh' with { type: 'text' };
 import libTombstones from './scripts/lib/tombstones.sh' with { type: 'text' };
 import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text' };
 import libUpgrade from './scripts/lib/upgrade.sh' with { type: 'text' };
+import libUptime from './scripts/lib/uptime.sh' with { type: 'text' };
 import libWeaveSettings from './scripts/lib/weave-settings.sh' with { type: 'text' };
 import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
 import libWithin from './scripts/lib/within.sh' with { type: 'text' };
@@ -66,6 +69,7 @@ import changesAwk from './scripts/probe/changes.awk' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
 import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
 import containersAwk from './scripts/probe/containers.awk' with { type: 'text' };
+import probeDocker from './scripts/probe/docker.sh' with { type: 'text' };
 import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: 'text' };
 import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
 import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' };
@@ -129,6 +133,7 @@ const includes = {
   'lib/start-units.sh': libStartUnits,
   'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
+  'lib/docker.sh': libDocker,
   'lib/export-settings.sh': libExportSettings,
   'lib/hook-drain.sh': libHookDrain,
   'lib/hook-files.sh': libHookFiles,
@@ -143,6 +148,7 @@ const includes = {
   'lib/lock-is-lease.sh': libLockIsLease,
   'lib/lock-record.sh': libLockRecord,
   'lib/lock-retry.sh': libLockRetry,
+  'lib/modules.sh': libModules,
   'lib/path.sh': libPath,
   'lib/program-failed.sh': libProgramFailed,
   'lib/reason.sh': libReason,
@@ -155,6 +161,7 @@ const includes = {
   'lib/tombstones.sh': libTombstones,
   'lib/unit-override.sh': libUnitOverride,
   'lib/upgrade.sh': libUpgrade,
+  'lib/uptime.sh': libUptime,
   'lib/weave-settings.sh': libWeaveSettings,
   'lib/weave-setup.sh': libWeaveSetup,
   'lib/write.sh': libWrite,
@@ -168,6 +175,7 @@ const includes = {
   'probe/bridge.sh': probeBridge,
   'probe/common.sh': probeCommon,
   'probe/container.sh': probeContainer,
+  'probe/docker.sh': probeDocker,
   'probe/environment.awk': probeEnvironmentAwk,
   'probe/environment.sh': probeEnvironment,
   'probe/firewall-simulate.awk': probeFirewallSimulateAwk,

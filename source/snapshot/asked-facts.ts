@@ -1,6 +1,6 @@
 import type { Fact } from '../host/facts/fact.ts';
 import { UNASKED } from '../host/facts/known.ts';
-import { allFacts } from '../host/facts/table.ts';
+import { allFacts, type FactName } from '../host/facts/table.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 
 // A snapshot lists the facts that its probe knew of, so that a later release misses none of its own there.
@@ -21,9 +21,9 @@ export function withoutUnaskedFacts(facts: HostFacts, stored?: readonly string[]
   const asked =
     stored ?? ASKED_UNTIL_0_6.filter((key) => key !== 'address' || facts.setup || facts.addresses.known);
   // Releases up to 0.7.0 read the conntrack table without listing it, and were silent if they couldn't.
-  const unasked = allFacts.filter(
-    ([name, fact]) => !asked.includes(keyOf(fact)) && !(name === 'conntrack' && facts.conntrack.known),
-  );
+  // The state of Docker follows from what every release has said about weave's container.
+  const isImplied = (name: FactName) => (name === 'conntrack' || name === 'dockerState') && facts[name].known;
+  const unasked = allFacts.filter(([name, fact]) => !asked.includes(keyOf(fact)) && !isImplied(name));
   const isFromFirstFormat =
     stored === undefined &&
     [facts.bridge, facts.containers].every((fact) => !fact.known && fact.reason === 'unreported');

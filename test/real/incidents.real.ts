@@ -18,6 +18,7 @@ import { lostNames } from './incidents/lost-names.ts';
 import { manyNames } from './incidents/many-names.ts';
 import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
 import { oldIptables } from './incidents/old-iptables.ts';
+import { onlyLooking } from './incidents/only-looking.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
 import { replicas } from './incidents/replicas.ts';
 import { takenPort } from './incidents/taken-port.ts';
@@ -42,6 +43,7 @@ const incidents = {
   'etcd-hooks': etcdHooks,
   'haproxy-hooks': haproxyHooks,
   'live-restore': liveRestore,
+  'only-looking': onlyLooking,
   'lost-expose': lostExpose,
   'connection-limit': connectionLimit,
   'full-subnet': fullSubnet,

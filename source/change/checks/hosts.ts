@@ -26,6 +26,7 @@ import {
   warn,
   warnOfAbsence,
 } from './result.ts';
+import { dockerOutageIssue } from './service/docker.ts';
 import { checkUnitFacts } from './service/service.ts';
 
 // Checks of the hosts themselves: SSH, root access, Docker, clocks, and what an earlier weave has left there.
@@ -126,10 +127,13 @@ export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[]
 /** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'docker', msg`${titleSubject(hosts)} runs docker`, (context, id) =>
-    checkHostFacts(context, id, ({ leftovers }) =>
+    checkHostFacts(context, id, (facts) => {
       // A change always has Docker list its containers for these.
-      leftovers.known ? null : msg`Docker doesn't answer on ${hostRef(id)}. Start it first.`,
-    ),
+      if (facts.leftovers.known) return null;
+      return (
+        dockerOutageIssue(id, facts, block) ?? msg`Docker doesn't answer on ${hostRef(id)}. Start it first.`
+      );
+    }),
   );
 
 /** Returns an issue that lists what is left of weave on a host, followed by `advice`. */

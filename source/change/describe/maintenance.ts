@@ -1,6 +1,7 @@
 import { formatClock, formatDuration } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import { dockerOutageOf, isDockerIn } from '../../host/docker-outage.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { isUnreachable } from '../engine/absence.ts';
@@ -80,9 +81,11 @@ function workPanel(run: Run, step: Step, { host, elapsed }: HostWork): DraftPane
 }
 
 function rebootPanel(run: Run, step: Step, { host, stage, elapsed }: HostWork): DraftPanel {
+  const facts = stage === 'booted' && run.context ? lookUpHost(run.context, host).facts : null;
+  const docker = facts && isDockerIn(facts, 'starting') ? dockerOutageOf(facts) : undefined;
   const headline =
     stage === 'booted'
-      ? msg`${hostRef(host)} has rebooted. Waiting for weave to start.`
+      ? msg`${hostRef(host)} has rebooted. Waiting for ${docker ? 'Docker' : 'weave'} to start.`
       : msg`Waiting for ${hostRef(host)} to reboot.`;
   return panel(
     'busy',
@@ -90,6 +93,7 @@ function rebootPanel(run: Run, step: Step, { host, stage, elapsed }: HostWork): 
     [
       line(headline, { right: formatClock(elapsed) }),
       '',
+      ...(docker ? [docker.detail] : []),
       ...(stage === 'overdue'
         ? [`That has taken more than ${formatDuration(USUAL_REBOOT)}. Look at the host's console.`]
         : []),

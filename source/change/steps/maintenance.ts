@@ -1,10 +1,12 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import { isDockerIn } from '../../host/docker-outage.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { dockerUpgradeWarning } from '../../host/startup/docker-update.ts';
-import { type CheckContext, passesIf } from '../checks/check.ts';
+import { type Check, type CheckContext, passesIf } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { inconclusive } from '../checks/result.ts';
 import { captureBootId, hasRebooted, isRebooted, stoppedBeforeReboot } from '../checks/service/service.ts';
 import { savedDockerUpdateNotice } from '../checks/service/start.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
@@ -25,6 +27,15 @@ function hasFinishedBooting(context: CheckContext, id: HostAddress, start: Step)
   if (unit === null || context.unlocked?.has(id)) return false;
   return !startsAtBoot(unit.enabled) || unit.active === 'failed' || isAlreadyDone(start, context);
 }
+
+/** Extends the check of a reboot until Docker no longer starts. Weave's time to start begins only then. */
+const withDockerBooted = (reboot: Check, id: HostAddress): Check => ({
+  ...reboot,
+  run: (context) =>
+    isRebooted(context, id) && isDockerIn(lookUpHost(context, id).facts, 'starting')
+      ? inconclusive(msg`${hostRef(id)} has rebooted, and Docker is starting there.`)
+      : reboot.run(context),
+});
 
 function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedState): Step {
   const caution =
@@ -50,7 +61,7 @@ function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedSta
       when: 'the reboot has begun: wait for it',
       maintenance: { mustReboot, caution },
     },
-    postconditions: [hasRebooted(id, { needsNewKernel: mustReboot })],
+    postconditions: [withDockerBooted(hasRebooted(id, { needsNewKernel: mustReboot }), id)],
     wait: waitUpTo(Number.POSITIVE_INFINITY, {
       stableFor: BOOT_TIME,
       whenFinal: { isFinal: (context) => hasFinishedBooting(context, id, start), stableFor: 0 },

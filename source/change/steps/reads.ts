@@ -3,7 +3,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { Check, HostRead } from '../checks/check.ts';
-import { commandOf, type Step, stepHosts } from './step.ts';
+import { commandOf, maintenanceOf, type Step, stepHosts } from './step.ts';
 
 // Works out what to fetch from the hosts before a step's checks run. Steps and checks declare their needs as
 // `HostRead`s. Each names a host, whose usual facts are then fetched by the probe script, and may add:
@@ -80,6 +80,11 @@ export const probeOptionsFor = (
   const isOnlyEdited =
     steps[at]?.readsOnlyFiles && steps.some(({ on, readsOnlyFiles }) => readsOnlyFiles && on === host);
   if (isOnlyEdited && reads.length === 0) return { files: true };
+  // A person may stop Docker at any moment of their work, and a call in just that moment would start it again.
+  const step = steps[at];
+  const isWorkedOn = isVerifying && step && maintenanceOf(step)?.host === host;
+  if (isWorkedOn && view?.peers.some(({ id, state }) => id === host && state === 'stopped'))
+    return { files: true };
   const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
   // A trial starts containers, and only tells whether an action may begin.
   const factNames = reads.flatMap(({ extraFacts = [], isUsedEarly }) =>

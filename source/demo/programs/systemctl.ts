@@ -14,6 +14,8 @@ const unitFileState = ({ files }: Machine, name: string, canBeEnabled: boolean):
 
 /** Returns the properties of a unit for `systemctl show`. A list is printed as one line for each value. */
 const properties = (machine: Machine, name: string): Readonly<Record<string, string | readonly string[]>> => {
+  if (name === 'docker.service')
+    return { LoadState: 'loaded', ActiveState: machine.dockerRuns ? 'active' : 'inactive' };
   const service = findService(machine, name);
   if (service) return serviceProperties(machine, service);
   const unit = readUnit(machine.files, name, machine.host.name);
@@ -71,8 +73,6 @@ const show = (machine: Machine, args: readonly string[]): Result => {
   const propertyNames = propertyArgument.split(',');
   if (propertyArgument.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames);
   const names = args.slice(1).filter((word) => !word.startsWith('-') && word !== propertyArgument);
-  if (names[0] === 'docker.service' && propertyArgument === 'LoadState')
-    return result(0, 'LoadState=loaded\n');
   const showOne = (name: string) => {
     const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
     const shown = all.filter(([key]) => propertyNames.includes(key));
@@ -153,6 +153,7 @@ const controlWeave: StandIn = async (machine, args) => {
 /** The simulated systemctl. */
 export const systemctl: StandIn = (machine, args) => {
   if (args[0] === 'show') return show(machine, args);
+  if (args[0] === 'list-sockets') return result(0, '/run/docker.sock docker.socket docker.service\n');
   if (args.includes('--state=failed,activating,deactivating'))
     return result(
       0,

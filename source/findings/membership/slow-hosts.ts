@@ -4,6 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
 import { listGaps } from '../../cluster/gaps.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
+import { isDockerIn } from '../../host/docker-outage.ts';
 import { slownessOf } from '../../host/host-state.ts';
 import { type FindingContext, findingAbout, type Member } from '../finding.ts';
 
@@ -44,9 +45,9 @@ export const reportSlowHosts = ({ peers }: FindingContext) => {
   return [...warnings, ...notes];
 };
 
-/** Reports the gaps that more time may close. */
+/** Reports the gaps that more time may close. A Docker that hangs has a finding of its own. */
 export const reportTimedOutReadings = (context: FindingContext) => {
-  const answering = context.peers.filter(({ report }) => report);
+  const answering = context.peers.filter(({ report, facts }) => report && !isDockerIn(facts, 'hangs'));
   const gaps = listGaps(context).filter(
     ({ host, cause }) => cause === 'timeout' && answering.some(({ id }) => id === host),
   );

@@ -7,7 +7,6 @@ import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import { type ConnectionProblemKind, PRINT_HOST_KEYS } from '../../host/connection-problem.ts';
-import { DOCKER_OUTAGES, dockerOutageOf, isDockerDown } from '../../host/docker-outage.ts';
 import { describeUnitFailure } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -15,7 +14,6 @@ import { isBeingChecked, isHalfStarted, isInstalled, isRunning } from '../../hos
 import { hasRouterDied } from '../../host/startup/port-obstacles.ts';
 import { wasStartedByDockerFirst } from '../config/launch-setup.ts';
 import {
-  adviceWithCommands,
   type FindingContext,
   findingAbout,
   findMember,
@@ -26,6 +24,7 @@ import {
   suggestChange,
   suggestRestart,
 } from '../finding.ts';
+import { lacksDocker, reportStoppedWithDocker } from './docker-outages.ts';
 import { hostKeyFault, reportHostKeys } from './host-keys.ts';
 import { isResetPeer } from './unfinished-changes.ts';
 
@@ -103,29 +102,6 @@ const hasUnitFailed = (peer: Member): boolean => {
   return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
 };
 
-/**
- * Whether Docker is stopped on a peer, and weave with it.
- * The console can't restart weave there, because it must first ask Docker whether weave's data volume still exists.
- */
-const lacksDocker = ({ state, facts }: Member): boolean =>
-  state === 'stopped' && facts !== null && isDockerDown(facts);
-
-const reportStoppedDocker = (context: FindingContext) =>
-  [...DOCKER_OUTAGES.values()].flatMap((outage) => {
-    const noDocker = membersWhere(
-      context,
-      (peer) => lacksDocker(peer) && peer.facts !== null && dockerOutageOf(peer.facts) === outage,
-    );
-    const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
-    return findingAbout(noDocker, {
-      ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: WEAVE_STOPPED }),
-      subject: ['docker', ...noDocker],
-      title: msg`Docker ${outage.state} on ${listHosts(noDocker)}`,
-      because: 'SSH works, but neither Docker nor weave answers.',
-      remedy: adviceWithCommands(`${outage.advice} Run there:`, outage.commands),
-    });
-  });
-
 const reportFailedUnits = (context: FindingContext) => {
   const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
   const first = findMember(context, failed[0]);
@@ -188,7 +164,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
     (peer) => isStoppedWithoutFailure(peer) && isInstalled(peer.host) === false,
   );
   return [
-    ...reportStoppedDocker(context),
+    ...reportStoppedWithDocker(context),
     ...reportFailedUnits(context),
     ...reportHalfStartedPeers(context),
     ...findingAbout(stopped, {

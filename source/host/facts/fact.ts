@@ -49,6 +49,6 @@ function parse<Value>(fact: Fact<Value>, fields: ProbeFields): Known<Value> {
 export function readFact<Value>(fact: Fact<Value>, fields: ProbeFields): Known<Value> {
   const result = parse(fact, fields);
   const { program } = fact;
-  if (result.known || result.reason === 'docker-slow' || program === undefined) return result;
+  if (result.known || result.reason?.startsWith('docker-') || program === undefined) return result;
   return fields.hasTimedOut(program) ? unknownFact(`${program} ran out of time`) : result;
 }

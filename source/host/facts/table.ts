@@ -4,6 +4,7 @@ import { clock } from './clock.ts';
 import { containerDetails, containerNames, containers } from './containers.ts';
 import { disk, protectedFiles, shortages } from './disk.ts';
 import { container, docker, images, leftovers } from './docker.ts';
+import { dockerState } from './docker-state.ts';
 import { type Fact, readFact } from './fact.ts';
 import { debt, hooks, ready } from './hooks.ts';
 import type { Known } from './known.ts';
@@ -17,6 +18,7 @@ import { sockets } from './sockets.ts';
 /** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
 export const factTable = {
   container,
+  dockerState,
   docker,
   leftovers,
   containers,

@@ -20,6 +20,7 @@ exec 2>/dev/null </dev/null
 . ./lib/lock-folder.sh
 # Defines `export_settings UNIT FILE`, which exports the unit's variables, such as DOCKER_HOST.
 . ./lib/export-settings.sh
+. ./lib/docker.sh
 
 # The prefix for commands that could hang. The console sets $slowness for a slow host.
 timeout=
@@ -38,7 +39,7 @@ emit_boots() {
 emit_contacts() {
   export_settings "$unit" ''
   # The lines are `TIME ... Removed unreachable peer PEER` and `TIME ... [ADDRESS|PEER]: connection added`.
-  $timeout docker logs -t --tail 5000 "$container" 2>&1 | awk '
+  gated $timeout docker logs -t --tail 5000 "$container" 2>&1 | awk '
     / Removed unreachable peer / { lost[$NF] = 1; print $1, "lost", $NF }
     /\]: connection added/ {
       peer = $0; sub(/\]: connection added.*/, "", peer); sub(/.*\|/, "", peer)

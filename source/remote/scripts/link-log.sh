@@ -14,6 +14,7 @@ exec 2>/dev/null </dev/null
 
 # Defines `export_settings UNIT FILE`, which exports the unit's variables, such as DOCKER_HOST.
 . ./lib/export-settings.sh
+. ./lib/docker.sh
 
 # The console sets $slowness for a slow host.
 timeout=
@@ -21,7 +22,7 @@ if command -v timeout >/dev/null; then timeout="timeout $((4 * ${slowness:-1}))"
 
 export_settings "$unit" ''
 printf '\n%s\n' 'weave-console-links 1'
-read_log() { $timeout docker logs -t --tail "$1" "$container" 2>&1; }
+read_log() { gated $timeout docker logs -t --tail "$1" "$container" 2>&1; }
 # From 27.4, Docker stops at a damaged entry and reports success. So the log must reach the time of its newest line.
 # A line is `TIME INFO: DATE TIME ->[IP:PORT|NAME(NICKNAME)]: TEXT`. Other peers can write into TEXT, so only the start
 # of a line counts.

@@ -9,7 +9,7 @@
 #   placement     the fixed addresses and the volumes of the containers
 #
 # Arguments, output and exit code are those of probe.sh, which is included at the end and calls these functions.
-# They use its helpers and variables: $sudo and $long_timeout (command prefixes), $docker (the command), $weave (the
+# They use its helpers and variables: $sudo and $long_timeout (command prefixes), ask_docker (docker.sh), $weave (the
 # script's path), $launcher (the script that the unit launches), $settings (the unit's variables), $root (demo only).
 #
 # shellcheck disable=SC2046,SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
@@ -30,7 +30,7 @@ emit_upgrade() {
   $sudo test -x "$weave" || emit not-executable yes
   emit_script new "$weave.new"
   emit_script old "$weave.old"
-  emit architecture "$($docker version --format '{{.Server.Arch}}')"
+  emit architecture "$(ask_docker version --format '{{.Server.Arch}}')"
   emit setting "$settings"
   # Report it if the unit launches another existing script than $weave.
   case $launcher in
@@ -39,22 +39,24 @@ emit_upgrade() {
   images=$(list_images) || return
   # Keep weave's images, except those with the tag `<none>`.
   images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
-  [ -z "$images" ] || images=$($docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' $images) || return
+  [ -z "$images" ] || images=$(ask_docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' $images) || return
   emit image-for "$images"
 }
 
 # Prints the version of Docker that an update would install, by the package lists as they are.
 emit_docker_update() {
+  # These ask their servers and rewrite the repositories, even with -C.
+  online_plugins='subscription-manager,product-id,rhnplugin,spacewalk,amazon-id'
   if has apt-cache; then
     # The empty options keep apt from writing its cache. awk prints the candidate of an installed package if it differs.
     version=$($long_timeout apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy docker-ce docker.io moby-engine |
       awk '$1 == "Installed:" { now = $2 } $1 == "Candidate:" && now != "(none)" && now != $2 { print $2 }')
   elif has dnf; then
-    version=$($sudo $long_timeout dnf -C -q list --upgrades docker-ce docker moby-engine |
+    version=$($sudo $long_timeout dnf -C -q --disableplugin="$online_plugins" list --upgrades docker-ce docker moby-engine |
       awk '$1 ~ /^(docker|moby)/ { print $2 }')
   elif has yum; then
     # yum moves the version to the next line after a long name.
-    version=$($sudo $long_timeout yum -C -q list updates docker-ce docker moby-engine |
+    version=$($sudo $long_timeout yum -C -q --disableplugin="$online_plugins" list updates docker-ce docker moby-engine |
       awk '/^(docker|moby)/ { if (NF > 1) print $2; else if ((getline) > 0) print $1 }')
   else return; fi
   if [ -n "$version" ]; then emit docker-update "$version"; fi

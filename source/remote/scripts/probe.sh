@@ -61,6 +61,7 @@ exec 2>/dev/null </dev/null
 . ./lib/weave-settings.sh
 . ./probe/unit.sh
 . ./probe/environment.sh
+. ./probe/docker.sh
 . ./probe/container.sh
 . ./probe/start.sh
 . ./probe/network.sh

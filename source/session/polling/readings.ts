@@ -1,5 +1,6 @@
 import type { Queue } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
+import { isDockerIn } from '../../host/docker-outage.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { FactsReading, HostReading } from '../../host/host-state.ts';
 import { repeat } from './repeat.ts';
@@ -17,13 +18,14 @@ export interface HostReader {
 
 /** The age at which a host is read in any case. With the time that this takes, all news shows within a minute. */
 const maxReadingAge: Millis = 56_000;
-/** A host is read again soon while its unit starts or stops or it is at a job, but only so many times in a row. */
+/** A host is read again soon while its unit or Docker starts or stops or it is at a job, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
 
 const isInTransition = (reading: HostReading): boolean =>
   reading.kind === 'facts' &&
   (knownValue(reading.facts.restarting) === true ||
+    isDockerIn(reading.facts, 'starting', 'stopping') ||
     ['activating', 'deactivating', 'reloading'].includes(knownValue(reading.facts.unit)?.active ?? ''));
 
 /** Whether a reading is whole, and shows a host at rest. */

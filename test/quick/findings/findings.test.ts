@@ -13,6 +13,7 @@ import {
   describeHealth,
   trackFindingTimes,
 } from '../../../source/findings/index.ts';
+import type { DockerState } from '../../../source/host/facts/docker-state.ts';
 import { UNREPORTED } from '../../../source/host/facts/known.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
@@ -52,7 +53,11 @@ import { traceWatches } from '../../support/cluster/traces.ts';
 import { contradictionIn } from '../../support/cluster/verdict.ts';
 import { recordedWorld } from '../../support/setups/recordings.ts';
 
-const noDocker = { container: { known: false, because: 'docker is down', reason: 'docker-down' } } as const;
+const dockerIs = (kind: DockerState['kind'], ...needs: string[]) => ({
+  container: { known: false, because: 'docker is down', reason: 'docker-down' } as const,
+  dockerState: known({ kind, unit: 'docker', needs }),
+});
+const noDocker = dockerIs('stopped');
 
 type Peers = Readonly<Record<number, Over>>;
 
@@ -535,10 +540,16 @@ const problems: Readonly<Record<string, ClusterView>> = {
       id === 2 ? { ...host, reading: facts({ ...stoppedHost, file: file(all(3)) }) } : host,
     ),
   ),
-  'tcp-refused: Docker has failed': isDown({
+  'tcp-refused: Docker has failed': isDown({ ...stoppedHost, ...dockerIs('failed') }),
+  'tcp-refused: Docker is masked': isDown({ ...stoppedHost, ...dockerIs('masked') }),
+  'tcp-refused: Docker is starting': isDown({ ...stoppedHost, ...dockerIs('starting', 'srv-bulk.mount') }),
+  'tcp-refused: Docker is stopping': isDown({ ...stoppedHost, ...dockerIs('stopping') }),
+  'tcp-refused: Docker lacks a mount': isDown({
     ...stoppedHost,
-    container: { ...noDocker.container, reason: 'docker-failed' },
+    ...dockerIs('lacks', 'srv-bulk\\x2d1.mount'),
   }),
+  'docker-unusable: Docker hangs': files({}, dockerIs('hangs'), {}),
+  'docker-unusable: Docker is out of reach': files({}, dockerIs('refuses'), {}),
   'tcp-refused: Docker is stopped': isDown({ ...stoppedHost, ...noDocker }),
   'tcp-refused: weave is not installed': isDown(bareHost),
   'tcp-refused: the host can not be read': view(

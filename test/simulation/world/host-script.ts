@@ -185,7 +185,7 @@ export const hostScript = async (
     isAtJob ? flag('restarting', true) : '',
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
-    machine.dockerRuns ? '' : '! container docker-down\n',
+    machine.dockerRuns ? '' : '! container docker-stopped\n',
     wantsApplications && !machine.dockerRuns ? '! container-states failed docker\n' : '',
     container ? is('container', container) : '',
     !container && machine.dockerRuns ? flag('container-absent', true) : '',

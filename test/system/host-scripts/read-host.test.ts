@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { canRunAsRoot } from '../../../source/change/checks/hosts.ts';
-import { dockerOutageOf, isDockerDown } from '../../../source/host/docker-outage.ts';
+import { isDockerDown } from '../../../source/host/docker-outage.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
@@ -163,20 +163,10 @@ describe('what is unknown', () => {
   });
 
   it.each([
-    ['ActiveState=inactive', 'is stopped'],
-    ['ActiveState=failed', 'has failed'],
-    ['SubState=auto-restart', 'has failed'],
-    ['LoadState=masked', 'is masked'],
-  ])('is the container if the unit of Docker has %s', (property, state) => {
-    const systemctl = `[ "$2" = docker.service ] && echo ${property}`;
-    expect(dockerOutageOf(read({ stubs: stubs({ docker: 'exit 1', systemctl }) }))?.state).toBe(state);
-  });
-
-  it.each([
     ['[ "$1" = ps ] && { echo other; exit 0; }; exit 1', null],
     ['[ "$1" = ps ] && { echo weave; exit 0; }; exit 1', 'docker inspect ended with exit code 1'],
     ['exit 1', 'docker does not answer on this host'],
-    ['sleep 50', 'docker ran out of time'],
+    ['sleep 50', "Docker doesn't answer"],
     ['echo hello', 'docker inspect did not print JSON'],
   ])('is the container if docker does this: %s', (docker, because) => {
     const facts = read({ stubs: stubs({ docker, systemctl: 'exit 1' }) });

@@ -1,5 +1,4 @@
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
-import { dockerOutageOf } from '../../../host/docker-outage.ts';
 import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { countOwnedAddresses, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
@@ -9,7 +8,8 @@ import { type Check, type CheckContext, check, checkOn } from '../check.ts';
 import { hostCheck, identitiesOf, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { unitResetsWeave } from '../network/containers.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
-import { block, type CheckIssue, inconclusive, warn, withCommands } from '../result.ts';
+import { block, type CheckIssue, inconclusive, warn } from '../result.ts';
+import { dockerOutageIssue } from '../service/docker.ts';
 
 // Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. It knows an owner by its
 // peer name, not by its host.
@@ -82,13 +82,10 @@ export const captureBeforeRestart = (
  */
 export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
   hostCheck(id, 'ring-kept', msg`${hostRef(id)} keeps its weave data`, (facts, context) => {
+    const outage = dockerOutageIssue(id, facts);
+    if (outage) return outage;
     const hasData = hasDataVolume(facts);
     if (hasData) return null;
-    const outage = dockerOutageOf(facts);
-    if (outage) {
-      const because = msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`;
-      return withCommands(inconclusive(because), id, outage.commands);
-    }
     if (hasData === undefined)
       return inconclusive(msg`Whether ${hostRef(id)} has its weave data (weavedb) is not known.`);
     const owned = maxReportedAddressCount(context, id, others);

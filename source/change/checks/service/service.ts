@@ -24,6 +24,7 @@ import {
 } from '../check.ts';
 import { checkHostFacts, isWeaveStopped, lookUpHost, withoutLeftOutHosts } from '../host-lookup.ts';
 import { block, type CheckIssue, inconclusive, unchecked, warn, withCommands } from '../result.ts';
+import { dockerOutageIssue } from './docker.ts';
 
 // Checks around a stop, start or reboot. Weave runs in a Docker container that a systemd unit launches, and either can
 // be up without the other. A unit's `load`, `active` and `enabled` are systemd's own words for its state. A plan can
@@ -46,9 +47,13 @@ export const unitCheck = checkFactory(checkUnitFacts, (id) => [id]);
 /** Creates a check of the states of a host's weave unit and weave container together. */
 const unitAndContainerCheck = checkFactory<HostAddress, Record<'active' | 'container' | 'enabled', string>>(
   (context, id, run) =>
-    checkHostFacts(context, id, ({ unit, container }) => {
+    checkHostFacts(context, id, (facts) => {
+      const { unit, container } = facts;
       if (!unit.known || !container.known)
-        return inconclusive(msg`Whether weave runs on ${hostRef(id)} is not known.`);
+        return (
+          dockerOutageIssue(id, facts) ??
+          inconclusive(msg`Whether weave runs on ${hostRef(id)} is not known.`)
+        );
       const active = unit.value.active || 'inactive';
       const enabled = unit.value.enabled || 'not enabled';
       return run({ active, enabled, container: container.value.status });

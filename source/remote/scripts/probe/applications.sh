@@ -1,6 +1,6 @@
 # Part of probe-extended.sh: the applications that a stop of weave affects. Only a change reads them.
 #
-# Uses common.sh, $unit (unit.sh), $plain_docker, $container and $config (container.sh), $more_units (the values of
+# Uses common.sh, docker.sh, $unit (unit.sh), $container and $config (container.sh), $more_units (the values of
 # --unit), and the variables in capitals from remote/applications.ts.
 
 applications_awk=$(cat ./probe/applications.awk)
@@ -24,7 +24,8 @@ list_proxy_clients() {
     END { for (inode in is_client) if (inode in pid) print pid[inode] }'
   for word in $config; do
     case $word in *tcp://*:[0-9]*) ;; *) continue ;; esac
-    $sudo $long_timeout ss -tnp | awk -v port=":${word##*:}$" '
+    # With this variable, ss reads /proc and loads no kernel module.
+    $sudo $long_timeout env PROC_NET_TCP=/proc/net/tcp ss -tnp | awk -v port=":${word##*:}$" '
       $4 ~ port && /"weaver"/ { sub(/.*:/, "", $5); is_client[$5] = 1; next }
       $5 ~ port && match($0, /pid=[0-9]+/) { found = substr($0, RSTART + 4, RLENGTH - 4); sub(/.*:/, "", $4); pid[$4] = found }
       END { for (from in is_client) if (from in pid) print pid[from] }'
@@ -100,9 +101,9 @@ read_related_units() {
 # Prints a line for each container. Docker keeps silent about one that waits for an address, so a timeout here doesn't
 # mean that Docker is slow.
 list_container_states() {
-  ids=$($sudo $long_timeout $plain_docker ps -aq) || return
+  ids=$(docker_within "$long_timeout" ps -aq) || return
   [ -n "$ids" ] || return 0
-  states=$($sudo $long_timeout $plain_docker inspect -f "$STATE_FORMAT" --type container $ids)
+  states=$(docker_within "$long_timeout" inspect -f "$STATE_FORMAT" --type container $ids)
   # The exit code is 1 if a container was deleted in between.
   [ $? -le 1 ] && [ -n "$states" ] && printf '%s\n' "$states"
 }
@@ -126,6 +127,7 @@ emit_clients() {
   if is_proxy_idle; then emit proxy-clients-known yes
   elif ! has ss; then emit_unknown proxy-clients no-tool ss
   elif [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown proxy-clients needs-root
+  elif would_load "$root/proc" unix_diag; then emit_unknown proxy-clients would-load "$module"
   elif pids=$(list_proxy_clients); then
     emit proxy-clients-known yes
     for pid in $pids; do
@@ -174,6 +176,6 @@ emit_applications() {
     case $row in 'ask-error '*) emit_unit_error "${row#* }" </dev/null ;; ?*) printf '%s\n' "$row" ;; esac
   done
   # A container that Docker has deleted at its end leaves only this event.
-  emit container-exit "$($sudo $timeout $plain_docker events --since 1h --until 0s --filter event=die --format "$EXIT_FORMAT")"
+  emit container-exit "$(docker_within "$timeout" events --since 1h --until 0s --filter event=die --format "$EXIT_FORMAT")"
   emit applications-read yes
 }

@@ -4,7 +4,7 @@
 # them into facts. Where awk needs a second look, it prints an `ask-...` line, which a function here answers.
 #
 # Uses common.sh, the formats in capitals from remote/containers.ts, and from container.sh:
-#   $docker, $plain_docker  the command that runs Docker, with and without sudo and a time limit
+#   $plain_docker           the command that runs Docker, without its gate (docker.sh)
 #   $container, $state      the name of weave's container, and its state as JSON (empty if it could not be inspected)
 #   $config                 a line `- WORD` for each argument of that container
 #   $settings               weave's environment variables, as arguments for `env`
@@ -52,7 +52,8 @@ emit_firewall() {
   # This leaves weave's IP range in $value, for awk.
   running_option ipalloc-range
   # rules.sh lists the firewall's rules, and firewall.awk turns them into facts.
-  text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" $plain_docker exec "$container" |
+  if can_ask_docker; then in_weave="$plain_docker exec $container"; else in_weave=false; fi
+  text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" $in_weave |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
   [ -n "$text" ] || { emit_unknown firewall failed awk; return; }
@@ -76,21 +77,21 @@ ask_router() {
   running_option http-addr
   case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac
   set -- curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$value$1"
-  if has curl; then "$@"; else $docker exec "$container" "$@"; fi
+  if has curl; then "$@"; else ask_docker exec "$container" "$@"; fi
 }
 
 # Prints the networks of weave's plugin, and their containers if the host has links of the plugin (`vethwl...`).
 # $has_plugin is set by emit_bridge, and $links, the output of `ip link`, by list_links_and_containers.
 list_plugin_networks() {
   if [ "$has_plugin" != 1 ] && ! contains "$links" ' vethwl'; then return; fi
-  networks=$($docker network ls --format '{{.Name}}' --filter driver=weavemesh --filter driver=weave)
+  networks=$(ask_docker network ls --format '{{.Name}}' --filter driver=weavemesh --filter driver=weave)
   code=$?
   if [ $code = 0 ]; then printf '@ networks\n%s\n@ networks-known\n' "$networks"; fi
   contains "$links" ' vethwl' || return
   echo '@ endpoints'
   # If `docker network ls` has failed, the section stays incomplete: it gets no `@ endpoints-known`.
   [ $code = 0 ] || return
-  if [ -n "$networks" ]; then $docker network inspect -f "$ENDPOINTS_FORMAT" $networks || return; fi
+  if [ -n "$networks" ]; then ask_docker network inspect -f "$ENDPOINTS_FORMAT" $networks || return; fi
   printf '\n@ endpoints-known\n'
 }
 
@@ -113,7 +114,7 @@ list_links_and_containers() {
   case $extras in *attached*) list_container_details ;; esac
   echo '@ running'
   # Ask Docker only if it has answered before.
-  [ -n "$state$listed" ] && listing=$($docker ps --format "$RUNNING_FORMAT" -a) || return
+  [ -n "$state$listed" ] && listing=$(ask_docker ps --format "$RUNNING_FORMAT" -a) || return
   printf '%s\n@ running-known\n' "$listing"
   # A sidecar, which runs in the network namespace of another container, has no network in Docker.
   if contains "$listing$nl" " on=$nl"; then list_namespaces; fi
@@ -122,7 +123,7 @@ list_links_and_containers() {
 # list_running SECTION FORMAT: prints a section with a line for each running container, and leaves these in $inspected.
 list_running() {
   echo '@ gaps'
-  ids=$($docker ps -q) || emit_unknown container-details failed 'docker ps'
+  ids=$(ask_docker ps -q) || emit_unknown container-details failed 'docker ps'
   inspect_details "$2" $ids
   inspected=$(printf '%s\n' "$inspected" | grep -E '^[0-9a-f]+ ')
   printf '@ %s\n%s\n' "$1" "$inspected"
@@ -141,20 +142,20 @@ list_namespaces() {
 # when, and the MAC addresses by which the datapath's flows name containers.
 list_fallback_details() {
   echo '@ transports'
-  $docker logs -t --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
+  ask_docker logs -t --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
   echo '@ recent-transports'
-  $docker logs -t --since 15s --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
+  ask_docker logs -t --since 15s --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
   echo '@ macs'
-  $docker exec "$container" weaveutil container-addrs weave $($docker ps -q) && echo '@ macs-known'
+  ask_docker exec "$container" weaveutil container-addrs weave $(ask_docker ps -q) && echo '@ macs-known'
 }
 
 # Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every
 # container.
 list_container_details() {
   # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
-  case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; } ;; esac
+  case $links in *' weave: '*) would_pull || ! can_ask_docker || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; } ;; esac
   echo '@ policies'
-  ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
+  ids=$(ask_docker ps -aq) && [ -n "$ids" ] && ask_docker inspect -f "$POLICY_FORMAT" --type container $ids
 }
 
 # Gives weave a second to finish attaching a new container, once in a reading.
@@ -200,7 +201,7 @@ confirm_name() {
 # One that is just stopping has no link either, but Docker answers about it only when it has stopped.
 # $as_root is the sudo prefix for reading /proc, set by emit_bridge.
 confirm_unlinked() {
-  $docker inspect -f "$PROCESS_FORMAT" --type container "$@" | while read -r id pid; do
+  ask_docker inspect -f "$PROCESS_FORMAT" --type container "$@" | while read -r id pid; do
     devices=$($as_root cat "$root/proc/$pid/net/dev") || continue
     case $devices in *ethwe*) ;; *) emit unlinked-confirmed "$id" ;; esac
   done
@@ -213,7 +214,7 @@ inspect_details() {
   shift
   [ $# -gt 0 ] || return 0
   for _ in 1 2; do
-    inspected=$($sudo ${timeout:+timeout $((2 * slowness))} $plain_docker inspect -f "$format" --type container "$@" 2>&1)
+    inspected=$(docker_within "${timeout:+timeout $((2 * slowness))}" inspect -f "$format" --type container "$@" 2>&1)
     inspect_code=$?
     case $inspect_code:$inspected in 0:* | 1:*[Nn]'o such '[co]*) return ;; esac
   done

@@ -30,12 +30,8 @@ wants() { contains "$extras" "$1"; }
 # Whether the host is read for a change, and not just polled.
 is_for_change() { [ -n "$extras" ]; }
 
-# Sets $now to the uptime in hundredths of a second, without starting a program. It is 0 where there is no /proc.
-read_uptime() {
-  read -r now _ </proc/uptime || now=0.00
-  # The 1 in front, which is subtracted again, keeps a fraction such as 08 from being read as octal.
-  now=$((${now%.*} * 100 + 1${now#*.} - 100))
-}
+. ./lib/uptime.sh
+. ./lib/modules.sh
 
 # Sets $uid, and $pace to the hundredths of a second that `id` takes to run. That measures how slow the host is.
 # A slow run is repeated, and the fastest of three counts.

@@ -10,8 +10,8 @@
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
 # be empty, and $root is empty except in the demo.
 
-# Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are
-# called as the unit calls them. $plain_docker is that command without sudo and a time limit.
+# Sets $settings (words for `env`), $container (its name) and $plain_docker (the command for docker.sh), so that Docker
+# and weave are called as the unit calls them.
 use_unit_settings() {
   settings= container=weave
   # `unit_variables` and `weave_settings` (lib/weave-settings.sh) extract the settings as NAME=VALUE words. They start
@@ -28,7 +28,7 @@ use_unit_settings() {
   for word in $settings; do
     case $word in
     WEAVE_CONTAINER_NAME=?*) container=${word#*=} ;;
-    DOCKER_[HCT]*) docker_variables="$docker_variables $word" ;;
+    DOCKER_[HCT]*) docker_variables="$docker_variables $word"; export "${word?}" ;;
     esac
   done
   # An ordinary user's Docker context may point to another daemon than the unit's, so force the default context.
@@ -36,8 +36,6 @@ use_unit_settings() {
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
   # For example `env DOCKER_HOST=... docker`, or just `docker`.
   plain_docker="${docker_variables:+env}$docker_variables docker"
-  # `timed LABEL COMMAND...` runs the command, and emits `timed-out LABEL` if it runs out of time.
-  docker="timed docker $sudo $timeout $plain_docker"
 }
 
 # Prints the state of the container, or why there is none.
@@ -45,36 +43,31 @@ use_unit_settings() {
 # If it lists the containers, it sets $containers to their names, and $listed to `yes`.
 emit_container() {
   if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
+  if ! can_ask_docker; then emit_docker_outage; emit_platform; return; fi
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
-  state=$($docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
+  state=$(ask_docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
   # Save the exit code, and split the output: its first line is the state, and the rest is the config.
   # $config begins with a newline, so that a pattern can match the start of any line with $nl.
   code=$? config=$nl${state#*"$nl"}
   state=${state%%"$nl"*}
 
-  if is_timeout "$code"; then emit_unknown container docker-slow; return; fi
+  if is_timeout "$code"; then emit_docker_outage hangs; return; fi
   if ! wants files; then emit_docker_version & fi
-  if [ "$code" = 0 ]; then emit container "$state"; emit_running_password; emit_running_arguments; return; fi
+  if [ "$code" = 0 ]; then
+    emit docker-state runs
+    emit container "$state"; emit_running_password; emit_running_arguments
+    return
+  fi
 
   # `docker inspect` has failed. Find out whether the container is absent, or Docker can't be asked.
-  if containers=$($docker ps -a --format '{{.Names}}'); then
+  if containers=$(ask_docker ps -a --format '{{.Names}}'); then
     listed=yes
+    emit docker-state runs
     if has_container "$container"; then emit_unknown container inspect-failed "$code"
     else emit container-absent yes; fi
-  elif [ -z "$sudo" ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ]; then
-    emit_unknown container docker-denied
-  else emit_docker_down; fi
+  elif is_timeout $?; then emit_docker_outage hangs
+  else emit_docker_outage; fi
   emit_platform
-}
-
-# Prints why Docker doesn't answer, as far as its unit tells.
-emit_docker_down() {
-  case $($timeout systemctl show docker.service -p LoadState,ActiveState,SubState) in
-  *LoadState=masked*) emit_unknown container docker-masked ;;
-  *ActiveState=failed* | *SubState=auto-restart* | *LoadState=bad-setting* | *LoadState=error*)
-    emit_unknown container docker-failed ;;
-  *) emit_unknown container docker-down ;;
-  esac
 }
 
 # has_container NAME: whether it is in $containers.
@@ -134,14 +127,14 @@ emit_platform() {
   case $nl$containers in *"${nl}k8s_weave_"*) emit platform kubernetes; return ;; esac
   if [ -d "$root/var/lib/kubelet" ] && [ -d "$root/var/lib/weave" ]; then emit platform kubernetes
   elif [ -n "$listed" ]; then
-    case $($docker plugin ls --format '{{.Name}} {{.Enabled}}') in *net-plugin*' true'*) emit platform plugin ;; esac
+    case $(ask_docker plugin ls --format '{{.Name}} {{.Enabled}}') in *net-plugin*' true'*) emit platform plugin ;; esac
   fi
 }
 
 # Prints what an earlier weave has left on the host: container, volume and bridge. It follows emit_bridge.
 emit_leftovers() {
   if [ -n "$state" ] && [ -n "$has_data_container" ]; then emit left-container yes; emit left-volume yes
-  elif [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
+  elif [ -n "$listed" ] || containers=$(ask_docker ps -a --format '{{.Names}}'); then
     if has_container "$container"; then emit left-container yes; else emit left-container no; fi
     if has_container "${container}db"; then emit left-volume yes; else emit left-volume no; fi
   fi

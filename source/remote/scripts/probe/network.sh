@@ -13,7 +13,7 @@ emit_exposure() {
   read -r is_filtered <"$root/proc/sys/net/bridge/bridge-nf-call-iptables"
   [ "$is_filtered" = 1 ] || emit bridge-unfiltered yes
   # Weave's own iptables has the right backend.
-  is_running && nat_rules=$($docker exec "$container" iptables -w -t nat -S WEAVE) || return 0
+  is_running && nat_rules=$(ask_docker exec "$container" iptables -w -t nat -S WEAVE) || return 0
   emit masquerades-known yes
   printf '%s\n' "$nat_rules" | awk '$NF == "MASQUERADE" && $3 == "-s" { print "= masquerades", $4 }'
 }
@@ -39,6 +39,15 @@ emit_routes() {
   else emit_unknown routes failed 'ip route list'; fi
 }
 
+# Whether a lookup by all sources of the host would start a service, by its socket or by D-Bus.
+would_wake_resolver() {
+  sources=$(grep '^hosts:' "$root/etc/nsswitch.conf")
+  for pair in resolve:systemd-resolved mymachines:systemd-machined mdns:avahi-daemon sss:sssd-nss; do
+    if contains "$sources" "${pair%:*}" && ! $timeout systemctl -q is-active "${pair#*:}"; then return 0; fi
+  done
+  return 1
+}
+
 # resolve NAME: sets $address, and returns 2 if weave won't find the name. Weave has Go's own resolver: it asks
 # /etc/hosts and DNS, never mDNS or LDAP. musl's getent has no `-s`, and no other sources either.
 resolve() {
@@ -49,7 +58,7 @@ resolve() {
   case $code in
   1 | 64) address=$($timeout getent ahosts "$1"); code=$? ;;
   # Another source may know the name. Its address is reported, but the code stays 2.
-  2) address=$($timeout getent ahosts "$1") ;;
+  2) would_wake_resolver || address=$($timeout getent ahosts "$1") ;;
   esac
   address=${address%% *}
   return $code

@@ -1,11 +1,11 @@
 # Part of probe-extended.sh: the fixed addresses and the volumes of the running containers.
 #
-# Uses common.sh, $plain_docker (container.sh), and $PLACEMENT_FORMAT from remote/read-host.ts.
+# Uses common.sh, docker.sh, and $PLACEMENT_FORMAT from remote/read-host.ts.
 
 emit_placements() {
-  ids=$($sudo $long_timeout $plain_docker ps -q) || { emit_unknown placement failed docker; return; }
+  ids=$(docker_within "$long_timeout" ps -q) || { emit_unknown placement failed docker; return; }
   if [ -n "$ids" ]; then
-    text=$($sudo $long_timeout $plain_docker inspect -f "$PLACEMENT_FORMAT" --type container $ids)
+    text=$(docker_within "$long_timeout" inspect -f "$PLACEMENT_FORMAT" --type container $ids)
     # The exit code is 1 if a container was deleted in between.
     [ $? -le 1 ] && [ -n "$text" ] || { emit_unknown placement failed docker; return; }
     printf '%s\n' "$text" | while IFS= read -r placement; do emit placement "$placement"; done

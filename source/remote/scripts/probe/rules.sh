@@ -10,6 +10,11 @@ proc=$1
 shift
 in_weave=$*
 
+. ./lib/modules.sh
+# Without its module, nf_tables has no rules, and listing them would load it.
+has_nft=yes
+if would_load "$proc" nf_tables; then has_nft=no; fi
+
 # Whether a text has the version of an iptables that knows nf_tables, but not how 1.8.8 stores ports and marks there.
 is_before_188() { case $1 in *' v1.8.'[0-7]' '*) return 0 ;; *) return 1 ;; esac; }
 
@@ -17,6 +22,7 @@ is_before_188() { case $1 in *' v1.8.'[0-7]' '*) return 0 ;; *) return 1 ;; esac
 # written, so that they seem to drop far more. The iptables that wrote weave's rules then lists all rules instead.
 # shellcheck disable=SC2086 # The prefix has several words.
 save_rules() {
+  if [ $has_nft = no ]; then case $1$("$1" -V) in iptables-nft* | *nf_tables*) return 0 ;; esac; fi
   rules=$("$1-save") || return
   # The listing begins with its version, so most hosts start no further program.
   if is_before_188 "$rules"; then
@@ -73,7 +79,7 @@ fi
 #   table FAMILY NAME {
 #     chain NAME {
 #       type filter hook ...     (only in a base chain)
-run_optional nft list chains | while read -r keyword first second _; do
+[ $has_nft = no ] || run_optional nft list chains | while read -r keyword first second _; do
   case $keyword in
   # Pass on the `@ failed nft` of run_optional.
   @) echo "@ $first $second" ;;

@@ -1,7 +1,7 @@
 # Part of probe.sh: what decides whether weave starts, and why it didn't.
 #
 # Uses, besides common.sh and the arguments of probe.sh:
-#   $docker, $container  the command that runs Docker, and the name of weave's container (container.sh)
+#   $container           the name of weave's container (container.sh)
 #   $settings            the unit's variables for Docker and weave, as NAME=VALUE words (container.sh)
 #   $release             the SCRIPT_VERSION of the weave script, perhaps in quotes (probe.sh)
 #
@@ -10,11 +10,11 @@
 
 # Prints the version of Docker and of its API, and whether it really is Podman.
 emit_docker_version() {
-  version=$($docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}') &&
+  version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}') &&
     emit docker "${version%%"$nl"*}"
   # Docker never had the versions 2 to 9, which Podman has.
   case $version in 1.* | [1-9][0-9].*) return ;; esac
-  case $(exec 2>&1; $timeout docker --version; $docker version) in *[Pp]odman*) emit podman yes ;; esac
+  case $(exec 2>&1; $timeout docker --version; ask_docker version) in *[Pp]odman*) emit podman yes ;; esac
 }
 
 emit_systemd_version() {
@@ -29,13 +29,16 @@ emit_iptables() {
   version=$($timeout iptables -V)
   emit iptables "$version"
   case $version in *nf_tables*) ;; *) return ;; esac
+  # Without the table there is no policy. Listing it would load its module, and an old iptables would create it.
+  if would_load "$root/proc" nf_tables; then return; fi
+  case $version in *' v1.8.'[0-6]' '*) rules=$($sudo $timeout iptables-save) && ! contains "$rules" '*filter' && return ;; esac
   case $($sudo $timeout iptables -S) in
   *'-P FORWARD ACCEPT'* | *'-A DOCKER-USER -i weave -o weave -j ACCEPT'*) ;;
   *) emit needs-weave-rules yes ;;
   esac
 }
 
-list_images() { $docker images --format '{{.Repository}}:{{.Tag}}'; }
+list_images() { ask_docker images --format '{{.Repository}}:{{.Tag}}'; }
 
 # Prints weave's images on the host, without their owner.
 emit_images() {
@@ -62,7 +65,7 @@ would_pull() (
 
 # Prints the folders in which Docker keeps its data, one on each line.
 list_docker_folders() {
-  info=$($docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
+  info=$(ask_docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
   case $info in /*) echo "${info%%"$nl"*}" ;; *) echo /var/lib ;; esac
   # With the containerd image store, images and containers are in containerd's folder. Volumes stay in Docker's.
   case $info in *io.containerd.snapshotter*) ;; *) return ;; esac
@@ -105,8 +108,10 @@ unusable_kib=16384
 may_be_short() {
   pid=${state#*'"Pid":'}
   pid=${pid%%[!0-9]*}
+  # Asking for its free space would mount a disk that a stopped Docker doesn't use.
+  if [ "$docker_gate" = closed ]; then set --; else set -- "$root/var/lib/docker"; fi
   # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
-  set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$root/var/lib/docker" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
+  set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$@" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
   # If stat fails, df must tell.
   [ $# -ge 4 ] || return 0
   while [ $# -ge 4 ]; do
@@ -120,7 +125,7 @@ may_be_short() {
 emit_shortages() {
   [ -n "$will_start" ] || may_be_short || return
   emit_disk "$root/run" $least_run_kib
-  has docker || return
+  has docker && [ "$docker_gate" != closed ] || return
   list_docker_folders | while IFS= read -r docker_folder; do
     emit_disk "$docker_folder" $least_docker_kib
     if [ -n "$will_start" ]; then emit disk "$free_kib $docker_folder"; fi
@@ -137,7 +142,7 @@ emit_failure_log() {
     else emit_unknown last-line failed journalctl; fi
   fi
   journal=$(printf '%s\n' "$journal" | cut_lines)
-  logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
+  logs=$(ask_docker logs --tail 20 "$container" 2>&1) || logs=
   logs=$(printf '%s\n' "$logs" | cut_lines)
   causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
   if [ -n "$causes" ]; then emit last-words "$causes"; fi
@@ -191,6 +196,6 @@ emit_ports_in_use() {
   emit ports-known yes
   # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss shows `v6only:1` if not.
   # Example: `tcp` in field 1 and `[::]:6783` in field 5 become `= single-stack 6783/tcp`.
-  [ ! -r "$root/proc/net/tcp6" ] || $timeout ss -6lntue |
+  [ ! -r "$root/proc/net/tcp6" ] || would_load "$root/proc" inet_diag tcp_diag udp_diag || $timeout ss -6lntue |
     awk '/v6only:1/ && sub(/^.?::.?:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }'
 }

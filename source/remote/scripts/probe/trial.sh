@@ -1,7 +1,7 @@
 # Part of probe.sh: tries what a change will need. These are its only parts that write, and they leave nothing behind.
 #
 # Uses, besides common.sh and the arguments of probe.sh:
-#   $docker, $settings  the command that runs Docker, and the unit's variables for it (container.sh)
+#   $settings           the unit's variables for Docker and weave (container.sh)
 #   $writes             the paths of `--write`, one on each line (probe.sh)
 #   $regular_files      the files that a change has read, one on each line (environment.sh, inspect.sh)
 
@@ -13,12 +13,13 @@ try_weave() {
     WEAVEEXEC_DOCKER_ARGS="--name $trial_name" "$weave" "$1" 2>&1
   trial_code=$?
   # `--rm` misses a container that hangs, and sometimes one that could not start.
-  [ $trial_code = 0 ] || $sudo $long_timeout $plain_docker rm -f -v "$trial_name" >/dev/null
+  [ $trial_code = 0 ] || docker_within "$long_timeout" rm -f -v "$trial_name" >/dev/null
   printf '\n%s\n' "$trial_code"
 }
 
 # emit_trial_of WORD: prints `trial WORD EXIT-CODE`, and after a failure the line that names its cause.
 emit_trial_of() {
+  can_ask_docker || return
   said=$(try_weave "$1" | cut_lines)
   emit trial "$1 ${said##*"$nl"}"
   [ "${said##*"$nl"}" != 0 ] || return
@@ -49,7 +50,10 @@ emit_client_proxy() {
 emit_weave_trial() {
   # Other fields already say why root, the script or Docker is missing.
   { [ "$uid" = 0 ] || [ -n "$sudo" ]; } && [ -n "$release" ] && { [ -n "$state" ] || [ -n "$listed" ]; } || return
-  if would_pull; then emit_unknown trial no-image; return; fi
+  if would_pull; then
+    if can_ask_docker; then emit_unknown trial no-image; fi
+    return
+  fi
   control=
   if is_running && ask_router /status >/dev/null; then control=$value; fi
   if [ -n "$control" ]; then emit_trial_of status & fi

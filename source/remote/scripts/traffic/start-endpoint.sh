@@ -10,6 +10,6 @@
 
 endpoint=$(cat ./traffic/endpoint.sh)
 # shellcheck disable=SC2046 # One word for each container.
-docker inspect -f "$1" --type container $(docker ps -aq 2>/dev/null) 2>/dev/null
+gated docker inspect -f "$1" --type container $(gated docker ps -aq 2>/dev/null) 2>/dev/null
 # Run the script in weave's container, in new PID and network namespaces (`unshare -pfn`).
 in_weave -pfn "slowness=${slowness:-1}; $endpoint" endpoint "$2" "$WEAVE_HTTP_ADDR" "${DOCKER_BRIDGE:-docker0}" "$3"

@@ -1,0 +1,14 @@
+# would_load PROC MODULE...: whether the kernel has one of these as a module that is not loaded, and sets $module to it.
+# The kernel loads such a module for whoever lists its tables or sockets. PROC is the path of /proc.
+would_load() {
+  top=${1%/proc}
+  shift
+  [ -e "$top/proc/modules" ] || return 1
+  for module do
+    [ ! -d "$top/sys/module/$module" ] || continue
+    # The line is `Linux version RELEASE ...`.
+    read -r _ _ kernel _ <"$top/proc/version"
+    if grep -qs "/$module\.ko[.a-z]*:" "$top/lib/modules/$kernel/modules.dep"; then return 0; fi
+  done
+  return 1
+}

@@ -1,0 +1,164 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { assembleScript } from '../../../source/remote/assemble-script.ts';
+import { reads } from '../../../source/remote/command.ts';
+import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
+import { scripts } from '../../../source/remote/scripts.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const RUNS = 'LoadState=loaded ActiveState=active';
+const STOPPED = 'LoadState=loaded ActiveState=inactive';
+const ANSWERS = `[ $1 = version ] && echo 28.5.2 1.24 || echo '{"Status":"running","Running":true} {"Name":"no"}'`;
+const EVERYTHING = { starts: true, attached: true, applications: true, sockets: true, upgrade: true };
+
+type Given = {
+  /** What systemd shows of docker.service, as words. */
+  readonly unit: string;
+  /** Branches of a `case` over the arguments of systemctl, which come first. */
+  readonly systemctl?: string;
+  readonly socket?: string;
+  readonly docker?: string;
+  readonly dockerHost?: string;
+};
+
+function read(given: Given, options?: ProbeOptions) {
+  const { unit, systemctl = '', socket = '/run/docker.sock docker.socket docker.service' } = given;
+  const host = stubHost({
+    systemctl: `case "$*" in ${systemctl}
+      'show docker.service -p LoadState,'*) printf '%s\\n' ${unit} ;;
+      list-sockets*) echo '${socket}' ;;
+      'show weave.service'*) echo LoadState=not-found ;;
+    esac`,
+    docker: `echo $1 >>{}/calls; ${given.docker ?? ANSWERS}`,
+  });
+  onTestFinished(host.remove);
+  const peer = inventoryPeer({
+    environmentFile: host.write('weave.env', given.dockerHost ? `DOCKER_HOST=${given.dockerHost}\n` : ''),
+    weave: host.write('weave', `SCRIPT_VERSION="2.8.1"\necho weave >>${host.folder}/calls\n`, 0o755),
+    stateDir: join(host.folder, 'state'),
+  });
+  const result = readHostFacts(host.run(readHostCommand(peer, 'salt', options)).stdout, peer.environmentFile);
+  if (result.kind !== 'facts') throw new Error(result.why);
+  const log = join(host.folder, 'calls');
+  const calls = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [];
+  return { state: result.facts.dockerState, calls };
+}
+
+const requires = (state: string) =>
+  `*Requires,*) echo Requires=srv-bulk.mount containerd.service ;;
+   *Id,LoadState,ActiveState*) printf '%s\\n' Id=srv-bulk.mount LoadState=loaded ActiveState=${state} '' Id=containerd.service ${STOPPED} ;;`;
+
+describe('a reading never calls a Docker that', () => {
+  it.each<[string, Given, object]>([
+    ['is stopped', { unit: STOPPED, systemctl: requires('active') }, { kind: 'stopped', needs: [] }],
+    ['has failed', { unit: 'ActiveState=failed' }, { kind: 'failed' }],
+    ['waits for its restart', { unit: 'ActiveState=activating SubState=auto-restart' }, { kind: 'failed' }],
+    ['is masked', { unit: 'LoadState=masked ActiveState=inactive' }, { kind: 'masked' }],
+    ['is starting', { unit: 'ActiveState=activating', socket: '' }, { kind: 'starting' }],
+    ['waits for its turn to start', { unit: `${STOPPED} Job=7` }, { kind: 'starting' }],
+    ['is stopping', { unit: 'ActiveState=deactivating' }, { kind: 'stopping' }],
+    [
+      'is about to stop',
+      { unit: `${RUNS} Job=7`, systemctl: "list-jobs*) echo '7 docker.service stop waiting' ;;" },
+      { kind: 'stopping' },
+    ],
+    [
+      'lacks a mount',
+      { unit: STOPPED, systemctl: requires('inactive') },
+      { kind: 'lacks', needs: ['srv-bulk.mount'] },
+    ],
+    [
+      'has failed a condition',
+      {
+        unit: STOPPED,
+        systemctl: '*ConditionResult*) echo ConditionResult=no ConditionTimestampMonotonic=5 ;;',
+      },
+      { kind: 'lacks', needs: [] },
+    ],
+    [
+      'another socket would start',
+      {
+        unit: RUNS,
+        dockerHost: 'tcp://127.0.0.1:2375',
+        socket: '[::]:2375 engine.socket engine.service',
+        systemctl: `'show engine.service -p LoadState,'*) echo ${STOPPED} ;;`,
+      },
+      { kind: 'stopped', unit: 'engine.service' },
+    ],
+  ])('%s', (_, given, value) => {
+    expect(read(given, { ...EVERYTHING, trial: true })).toMatchObject({ state: { value }, calls: [] });
+  });
+});
+
+describe('a reading calls a Docker that', () => {
+  it.each<[string, Given]>([
+    ['runs', { unit: RUNS }],
+    [
+      'is reloading',
+      { unit: `${RUNS} Job=7`, systemctl: "list-jobs*) echo '7 docker.service reload running' ;;" },
+    ],
+    ['is masked, but still runs', { unit: 'LoadState=masked ActiveState=active' }],
+    ["is the snap's", { unit: 'LoadState=not-found ActiveState=inactive', socket: '' }],
+    ['was started by hand', { unit: STOPPED, socket: '' }],
+    ['is behind DOCKER_HOST', { unit: STOPPED, dockerHost: 'unix:///run/engine.sock' }],
+  ])('%s', (_, given) => expect(read(given).state).toMatchObject({ value: { kind: 'runs' } }));
+});
+
+it("names the snap's unit if that has failed", () => {
+  const systemctl = `'show snap.docker.dockerd.service -p LoadState') echo LoadState=loaded ;;
+    'show snap.docker.dockerd.service'*) echo ActiveState=failed ;;`;
+  expect(read({ unit: 'LoadState=not-found', socket: '', docker: 'exit 1', systemctl }).state).toMatchObject({
+    value: { kind: 'failed', unit: 'snap.docker.dockerd.service' },
+  });
+});
+
+it('waits only once for a Docker that hangs', () => {
+  expect(read({ unit: RUNS, docker: 'exit 124' }, EVERYTHING)).toMatchObject({
+    state: { value: { kind: 'hangs' } },
+    calls: ['inspect'],
+  });
+});
+
+describe.runIf(process.platform === 'linux')('during a reading', () => {
+  it('Docker begins to hang, and gets no further call', () => {
+    const docker = `[ $1 != version ] || exit 124; ${ANSWERS}`;
+    const { state, calls } = read({ unit: RUNS, docker }, EVERYTHING);
+    expect(state).toMatchObject({ value: { kind: 'hangs' } });
+    expect(calls).toEqual(['inspect', 'version']);
+  });
+
+  it('Docker is stopped, and gets no further call', () => {
+    const unit = `$([ -e {}/calls ] && echo ${STOPPED} || echo ${RUNS})`;
+    expect(read({ unit, docker: `sleep 0.2; ${ANSWERS}` }, EVERYTHING).calls).toEqual(['inspect']);
+  });
+});
+
+it.each(['probeExtended', 'history', 'linkLog'] as const)(
+  '%s has no call of Docker beside the gate',
+  (name) => {
+    const direct = /(?<!gated )(?:\$timeout|\$sudo|exec|\$\(|^) ?docker (?!context |--version)[a-z].*/gm;
+    expect(scripts[name].match(direct)).toBeNull();
+  },
+);
+
+it.each([
+  ['is on disk', ['proc/modules'], 'nf_tables', 0],
+  ['is loaded', ['proc/modules', 'sys/module/nf_tables/refcnt'], 'nf_tables', 1],
+  ['is built in', ['proc/modules'], 'unix_diag', 1],
+  ['no kernel can load', [], 'nf_tables', 1],
+])('would_load knows a module that %s', (_, files, module, status) => {
+  const host = stubHost({});
+  onTestFinished(host.remove);
+  for (const file of files) host.write(file, '');
+  host.write('proc/version', 'Linux version 6.1.0-9 (builder)\n');
+  host.write(
+    'lib/modules/6.1.0-9/modules.dep',
+    'kernel/net/netfilter/nf_tables.ko.xz: kernel/lib/crc.ko.xz\n',
+  );
+  const library = assembleScript(readFileSync('source/remote/scripts/lib/modules.sh', 'utf8'), {});
+  const command = reads('probe', `${library}would_load "$@"`, [join(host.folder, 'proc'), module], 1000);
+  expect(host.run(command).status).toBe(status);
+});
