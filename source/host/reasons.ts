@@ -30,6 +30,7 @@ export const REASONS = {
     'docker-stopped': 'Docker is stopped',
     'docker-stopping': 'Docker is stopping',
     'docker-hangs': "Docker doesn't answer",
+    'docker-spared': 'Docker is left alone during the work on this host',
     'docker-slow': 'docker ran out of time',
     'docker-denied': 'this user may not talk to docker',
     'would-load': 'that would load the kernel module %s',

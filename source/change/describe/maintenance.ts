@@ -53,7 +53,11 @@ const onlyInKeyBar = (action: PanelAction): PanelAction => ({ ...action, does: '
 function workPanel(run: Run, step: Step, { host, elapsed }: HostWork): DraftPanel {
   const { caution, mustReboot } = maintenanceOf(step) ?? {};
   const isAsking = run.phases[run.at]?.phase === 'ready';
-  const isStopped = run.context !== null && isWeaveStopped(run.context, host);
+  // While the change waits, it doesn't ask Docker.
+  const isStopped =
+    run.context !== null &&
+    (isWeaveStopped(run.context, host) ??
+      run.context.view.peers.some(({ id, state }) => id === host && state === 'stopped'));
   const headline = isAsking ? msg`${step.title}?` : msg`Waiting for ${hostRef(host)} to reboot.`;
   const advice = mustReboot
     ? msg`Reboot ${hostRef(host)} now. The console notices that, and goes on by itself.`
@@ -102,7 +106,7 @@ function rebootPanel(run: Run, step: Step, { host, stage, elapsed }: HostWork): 
         : []),
       'No action needed. The change goes on by itself.',
     ],
-    [...(run.lock.kind === 'held' ? skipAction(run, step) : []), leaveAction(run)],
+    [...(run.lock.kind === 'held' && !docker ? skipAction(run, step) : []), leaveAction(run)],
   );
 }
 

@@ -80,11 +80,11 @@ export const probeOptionsFor = (
   const isOnlyEdited =
     steps[at]?.readsOnlyFiles && steps.some(({ on, readsOnlyFiles }) => readsOnlyFiles && on === host);
   if (isOnlyEdited && reads.length === 0) return { files: true };
-  // A person may stop Docker at any moment of their work, and a call in just that moment would start it again.
+  // A person may stop Docker at any moment of their work.
   const step = steps[at];
   const isWorkedOn = isVerifying && step && maintenanceOf(step)?.host === host;
   if (isWorkedOn && view?.peers.some(({ id, state }) => id === host && state === 'stopped'))
-    return { files: true };
+    return { files: true, spare: true };
   const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
   // A trial starts containers, and only tells whether an action may begin.
   const factNames = reads.flatMap(({ extraFacts = [], isUsedEarly }) =>

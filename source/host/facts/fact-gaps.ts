@@ -44,6 +44,7 @@ const CAUSES: Readonly<Record<ProbeReason, GapCause | 'denied'>> = {
   'docker-masked': 'denied',
   'docker-lacks': 'denied',
   'docker-refuses': 'denied',
+  'docker-spared': 'denied',
   'docker-starting': 'denied',
   'docker-stopped': 'denied',
   'docker-stopping': 'denied',

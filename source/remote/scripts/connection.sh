@@ -6,16 +6,12 @@
 # Output, exit code: those of connection/inside.sh, or Docker's. The output is `gone` if the container doesn't run.
 
 . ./lib/weave-setup.sh
-. ./lib/reason.sh
-. ./lib/docker.sh
 
 inside=$(cat ./connection/inside.sh)
-may_call_docker || refuse 1 docker-asleep
-pid=$(docker inspect -f '{{.Id}} {{.State.Pid}}' --type container "$1") || exit
+pid=$(gated docker inspect -f '{{.Id}} {{.State.Pid}}' --type container "$1") || exit
 pid=${pid##* }
 [ "$pid" != 0 ] || { echo gone; exit 0; }
 shift
 # $container is weave's container. $slowness, the factor for time limits, is passed on if the console has set it.
 # The busybox of weave 2.5 can't parse `nsenter -t`.
-may_call_docker || refuse 1 docker-asleep
-exec docker exec "$container" busybox nsenter "-n/proc/$pid/ns/net" -- sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"
+exec_gated docker exec "$container" busybox nsenter "-n/proc/$pid/ns/net" -- sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"

@@ -4,7 +4,6 @@
 # sudo has replaced the PATH of report.sh.
 . ./lib/path.sh
 . ./lib/export-settings.sh
-. ./lib/reason.sh
 . ./lib/docker.sh
 
 # $6 is the unit, and $7 the environment file.

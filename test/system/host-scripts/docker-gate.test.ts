@@ -7,6 +7,7 @@ import { reads } from '../../../source/remote/command.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
 import { scripts } from '../../../source/remote/scripts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { needs } from '../../support/runner/requirements.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
 
 const RUNS = 'LoadState=loaded ActiveState=active';
@@ -122,7 +123,7 @@ it('waits only once for a Docker that hangs', () => {
   });
 });
 
-describe.runIf(process.platform === 'linux')('during a reading', () => {
+describe('during a reading', needs('Linux'), () => {
   it('Docker begins to hang, and gets no further call', () => {
     const docker = `[ $1 != version ] || exit 124; ${ANSWERS}`;
     const { state, calls } = read({ unit: RUNS, docker }, EVERYTHING);
@@ -136,13 +137,36 @@ describe.runIf(process.platform === 'linux')('during a reading', () => {
   });
 });
 
-it.each(['probeExtended', 'history', 'linkLog'] as const)(
-  '%s has no call of Docker beside the gate',
-  (name) => {
-    const direct = /(?<!gated )(?:\$timeout|\$sudo|exec|\$\(|^) ?docker (?!context |--version)[a-z].*/gm;
-    expect(scripts[name].match(direct)).toBeNull();
-  },
-);
+it('leaves a running Docker alone while a person works on the host', () =>
+  expect(read({ unit: RUNS }, { files: true, spare: true })).toMatchObject({
+    state: { value: { kind: 'runs' } },
+    calls: [],
+  }));
+
+it('no script has a call of Docker beside the gate', () => {
+  const call = /^(?!.*gated ).*(?:\$timeout|\$sudo|exec|\$\(|\|\||&&|if|[)";]|^) *docker (?!context |--version)[a-z"].*/gm;
+  const calls = Object.values(scripts).flatMap((script) => script.match(call) ?? []);
+  // A line before this one asks the gate, whose refusal would be lost in the pipe.
+  expect(calls.filter((line) => !line.includes('| watch_pull'))).toEqual([]);
+});
+
+it.each([
+  ['runWeave', ['status'], 69],
+  ['wipe', ['reset', '--force'], 76],
+  ['revive', ['start', 'web', '', 'attach', 'db', ''], 1],
+  ['imagesPull', ['weaveworks/weave:2.8.1'], 78],
+  ['imagesSend', ['weaveworks/weave:2.8.1'], 69],
+] as const)('%s leaves a stopped Docker stopped, and says so', (name, args, status) => {
+  const host = stubHost({
+    systemctl: `case $1 in show) echo ${STOPPED} ;; *) echo /run/docker.sock docker.socket docker.service ;; esac`,
+    docker: 'touch {}/called',
+    weave: 'touch {}/called',
+  });
+  onTestFinished(host.remove);
+  const result = host.run(reads('probe', scripts[name], ['weave', '', '', 'weave', ...args], 1000));
+  expect(result).toMatchObject({ status, stderr: expect.stringMatching(/docker-(asleep|down)/) });
+  expect(existsSync(join(host.folder, 'called'))).toBe(false);
+});
 
 it.each([
   ['is on disk', ['proc/modules'], 'nf_tables', 0],

@@ -8,6 +8,7 @@
 # shellcheck disable=SC2317 # `settle` calls the functions.
 
 . ./lib/hook-setup.sh
+. ./lib/docker.sh
 
 deadline=$(($(date +%s) + $1)) unit=$2 control=$3 container=$4 mode=$5
 exec </dev/null
@@ -15,7 +16,7 @@ exec </dev/null
 state_of() { systemctl show -p ActiveState,Job -- "$1" </dev/null; }
 
 weave_answers() {
-  if command -v curl >/dev/null; then prefix=; else prefix="docker exec $container"; fi
+  if command -v curl >/dev/null; then prefix=; else prefix="gated docker exec $container"; fi
   $prefix curl -q -gsSf --noproxy '*' -m 10 "http://$control/ip" >/dev/null 2>&1
   # 22 is an HTTP error, and so an answer.
   case $? in 0 | 22) ;; *) return 1 ;; esac

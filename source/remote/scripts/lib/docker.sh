@@ -1,10 +1,12 @@
-# The gate for all calls of Docker that only look. systemd keeps the socket of a stopped Docker open, and starts Docker
-# for whoever connects. So the gate asks systemd first.
+# The gate for all calls of Docker, and of the weave script. systemd keeps the socket of a stopped Docker open, and starts
+# Docker for whoever connects. So the gate asks systemd first.
 #
 # Uses $DOCKER_HOST and $DOCKER_CONTEXT, and $timeout, a command prefix that may be empty or unset.
 #
+# shellcheck disable=SC2317 # Not every script needs every function.
 # shellcheck disable=SC2086 # $timeout and the rows of systemctl are split into words on purpose.
 
+. ./lib/reason.sh
 . ./lib/uptime.sh
 
 # The unit behind Docker's address, and its state: runs, starting, stopping, stopped, failed, masked, absent or unknown.
@@ -41,7 +43,7 @@ find_docker_address() {
   docker_address=${DOCKER_HOST-}
   # The client answers this from its own files.
   if [ -z "$docker_address" ] && [ "${DOCKER_CONTEXT-}" != default ] && { [ -n "${DOCKER_CONTEXT-}" ] || [ -d ~/.docker/contexts/meta ]; }; then
-    docker_address=$($timeout docker context inspect -f '{{.Endpoints.docker.Host}}' 2>/dev/null </dev/null)
+    docker_address=$(${timeout-} docker context inspect -f '{{.Endpoints.docker.Host}}' 2>/dev/null </dev/null)
   fi
   case $docker_address in '' | unix:///run/docker.sock | unix:///var/run/docker.sock) docker_address=default ;; esac
 }
@@ -96,9 +98,8 @@ read_docker_gate() {
 # Whether Docker may be called now. Only calls within a tenth of a second share an answer of systemd.
 docker_gate=
 may_call_docker() {
-  case $docker_gate in free) return 0 ;; closed) return 1 ;; esac
   read_uptime
-  if [ -z "$docker_gate" ] || [ $((now - docker_asked_at)) -ge 10 ]; then
+  if [ -z "$docker_gate" ] || [ "$now" = 0 ] || [ $((now - docker_asked_at)) -ge 10 ]; then
     read_docker_gate
     read_uptime
     docker_asked_at=$now
@@ -107,4 +108,7 @@ may_call_docker() {
 }
 
 # gated COMMAND...: runs a command that calls Docker, or else fails with 69.
-gated() { may_call_docker || return 69; "$@"; }
+gated() { may_call_docker || { explain docker-asleep; return 69; }; "$@"; }
+
+# exec_gated COMMAND...: the same, in place of this shell.
+exec_gated() { gated : && exec "$@"; exit; }

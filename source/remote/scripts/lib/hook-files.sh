@@ -43,7 +43,7 @@ hook_flaws() (
       : "${first_link:=$at/$part}"
       links=$((links + 1))
       # The dot keeps a newline at the end of the target.
-      if [ $links -gt 20 ] || ! target=$(readlink -- "$at/$part" && echo .); then echo no-file; exit; fi
+      if [ "$links" -gt 20 ] || ! target=$(readlink -- "$at/$part" && echo .); then echo no-file; exit; fi
       case $target in "$root"/*) at=$root target=${target#"$root"} ;; /*) at= ;; esac
       rest=${target%??}/$rest
       continue

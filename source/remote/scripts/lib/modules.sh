@@ -12,3 +12,8 @@ would_load() {
   done
   return 1
 }
+
+# would_load_nft PROC PROGRAM: whether this iptables would load nf_tables. Even its -V loads a module, so its link must tell.
+would_load_nft() {
+  would_load "$1" nf_tables && case $2$(readlink -f -- "$(command -v "$2")") in *nft*) ;; *) false ;; esac
+}

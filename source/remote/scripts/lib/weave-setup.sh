@@ -3,9 +3,10 @@
 # Arguments: the weave script, weave's control address, the environment file, the unit. `weaveSetupArguments` makes
 #            them.
 # Sets:      $weave, $unit, $container (the name of weave's container), and the environment of the unit.
-# Defines:   `run_weave ARGUMENT...` and `exec_weave ARGUMENT...`.
+# Defines:   `run_weave ARGUMENT...` and `exec_weave ARGUMENT...`, and what lib/docker.sh and lib/reason.sh define.
 
 . ./lib/export-settings.sh
+. ./lib/docker.sh
 
 weave=$1 control=$2 settings_file=$3 unit=$4
 export_settings "$unit" "$settings_file"
@@ -18,6 +19,6 @@ shift 4
 
 # Weave's script reads dozens of variables. It gets only those of the unit, as in its trial (probe/trial.sh).
 # shellcheck disable=SC2086 # The settings are plain words.
-exec_weave() { exec env -i PATH="$PATH" $settings WEAVE_HTTP_ADDR="$WEAVE_HTTP_ADDR" "$weave" "$@"; }
+exec_weave() { exec_gated env -i PATH="$PATH" $settings WEAVE_HTTP_ADDR="$WEAVE_HTTP_ADDR" "$weave" "$@"; }
 # shellcheck disable=SC2317 # Not every script needs it.
 run_weave() (exec_weave "$@")

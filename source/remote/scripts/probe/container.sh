@@ -44,6 +44,11 @@ use_unit_settings() {
 emit_container() {
   if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
   if ! can_ask_docker; then emit_docker_outage; emit_platform; return; fi
+  if wants spare && [ "$docker_gate" = open ]; then
+    emit docker-state runs; emit_unknown container docker-spared
+    docker_gate=closed
+    return
+  fi
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
   state=$(ask_docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
   # Save the exit code, and split the output: its first line is the state, and the rest is the config.

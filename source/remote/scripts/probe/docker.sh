@@ -10,8 +10,8 @@ if [ -r /proc/self/fdinfo/0 ]; then exec 7</proc/uptime; fi
 mark_docker_hung() { read -r _ <&7; }
 is_docker_hung() { read -r _ position </proc/self/fdinfo/7 && [ "$position" != 0 ]; }
 
-# Whether a call of Docker is harmless, and may get an answer.
-can_ask_docker() { [ "$docker_gate" != closed ] && ! is_docker_hung && may_call_docker; }
+# Whether a call of Docker is harmless, and may get an answer. Only an open gate is asked again within one reading.
+can_ask_docker() { [ "$docker_gate" != closed ] && ! is_docker_hung && { [ "$docker_gate" = free ] || may_call_docker; }; }
 
 # docker_within LIMIT ARGUMENT...: calls Docker, or else fails with 69. LIMIT is a prefix such as $timeout.
 docker_within() {

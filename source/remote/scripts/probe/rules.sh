@@ -11,9 +11,6 @@ shift
 in_weave=$*
 
 . ./lib/modules.sh
-# Without its module, nf_tables has no rules, and listing them would load it.
-has_nft=yes
-if would_load "$proc" nf_tables; then has_nft=no; fi
 
 # Whether a text has the version of an iptables that knows nf_tables, but not how 1.8.8 stores ports and marks there.
 is_before_188() { case $1 in *' v1.8.'[0-7]' '*) return 0 ;; *) return 1 ;; esac; }
@@ -22,7 +19,8 @@ is_before_188() { case $1 in *' v1.8.'[0-7]' '*) return 0 ;; *) return 1 ;; esac
 # written, so that they seem to drop far more. The iptables that wrote weave's rules then lists all rules instead.
 # shellcheck disable=SC2086 # The prefix has several words.
 save_rules() {
-  if [ $has_nft = no ]; then case $1$("$1" -V) in iptables-nft* | *nf_tables*) return 0 ;; esac; fi
+  # Without its module, nf_tables has no rules.
+  if would_load_nft "$proc" "$1"; then return 0; fi
   rules=$("$1-save") || return
   # The listing begins with its version, so most hosts start no further program.
   if is_before_188 "$rules"; then
@@ -65,7 +63,7 @@ if save_rules iptables; then echo '@ known'; fi
 # iptables has two backends, nf_tables and legacy, and iptables-save prints only the default one. If legacy tables are
 # loaded (this file lists them), both may have rules, so print the other backend, too.
 if read -r _ <"$proc/net/ip_tables_names"; then
-  case $(iptables -V) in
+  case $(would_load_nft "$proc" iptables && echo nf_tables || iptables -V) in
   *nf_tables*)
     echo '@ iptables-legacy'
     run_optional iptables-legacy-save ;;
@@ -79,7 +77,7 @@ fi
 #   table FAMILY NAME {
 #     chain NAME {
 #       type filter hook ...     (only in a base chain)
-[ $has_nft = no ] || run_optional nft list chains | while read -r keyword first second _; do
+would_load "$proc" nf_tables || run_optional nft list chains | while read -r keyword first second _; do
   case $keyword in
   # Pass on the `@ failed nft` of run_optional.
   @) echo "@ $first $second" ;;

@@ -26,11 +26,11 @@ emit_systemd_version() {
 # Prints the version of iptables. Some releases of weave write legacy rules, which don't override a DROP policy in
 # nf_tables. So with nf_tables, it also prints `needs-weave-rules`, unless the host forwards weave's packets anyway.
 emit_iptables() {
+  if would_load_nft "$root/proc" iptables; then emit iptables 'iptables (nf_tables)'; return; fi
   version=$($timeout iptables -V)
   emit iptables "$version"
   case $version in *nf_tables*) ;; *) return ;; esac
-  # Without the table there is no policy. Listing it would load its module, and an old iptables would create it.
-  if would_load "$root/proc" nf_tables; then return; fi
+  # Without the table there is no policy, and an old iptables would create it.
   case $version in *' v1.8.'[0-6]' '*) rules=$($sudo $timeout iptables-save) && ! contains "$rules" '*filter' && return ;; esac
   case $($sudo $timeout iptables -S) in
   *'-P FORWARD ACCEPT'* | *'-A DOCKER-USER -i weave -o weave -j ACCEPT'*) ;;
@@ -109,7 +109,7 @@ may_be_short() {
   pid=${state#*'"Pid":'}
   pid=${pid%%[!0-9]*}
   # Asking for its free space would mount a disk that a stopped Docker doesn't use.
-  if [ "$docker_gate" = closed ]; then set --; else set -- "$root/var/lib/docker"; fi
+  if [ -z "$state$listed" ]; then set --; else set -- "$root/var/lib/docker"; fi
   # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
   set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$@" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
   # If stat fails, df must tell.

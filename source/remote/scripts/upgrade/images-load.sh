@@ -8,4 +8,5 @@
 . ./lib/weave-setup.sh
 . ./lib/time-limit.sh
 
-$timeout docker load -q || exit 78
+# shellcheck disable=SC2086 # The prefix is split into words.
+gated $timeout docker load -q || exit 78

@@ -6,7 +6,6 @@
 
 . ./lib/weave-setup.sh
 . ./lib/time-limit.sh
-. ./lib/reason.sh
 
 # Prints the next line of the input, or fails if none comes within $patience seconds.
 # shellcheck disable=SC2016,SC2086 # The inner shell expands the line, and the prefix is split into words.
@@ -29,6 +28,7 @@ watch_pull() {
 }
 
 for image; do
+  may_call_docker || refuse 78 docker-asleep
   # shellcheck disable=SC2016 # The inner shell expands these.
   { $timeout sh -c 'echo $$; exec docker pull "$0"' "$image" </dev/null; echo "exit $?"; } | watch_pull || exit 78
 done

@@ -8,5 +8,5 @@
 
 # Images share layers, so only a first pass tells the size.
 # shellcheck disable=SC2046 # Some versions of wc pad the number with blanks.
-echo weave-console-bytes $(docker save "$@" 2>/dev/null | wc -c)
-exec docker save "$@"
+echo weave-console-bytes $(gated docker save "$@" 2>/dev/null | wc -c)
+exec_gated docker save "$@"

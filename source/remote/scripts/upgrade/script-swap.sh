@@ -14,7 +14,7 @@ next=$1 kept=$2 sha256=$3
 has_sha256 "$weave" "$sha256" || has_sha256 "$next" "$sha256" || refuse 78 script-gone "$next"
 
 # `weave launch` removes its stopped container, but aborts at one of another image name. The data is in `weavedb`.
-docker rm "$container" >/dev/null 2>&1
+gated docker rm "$container" >/dev/null 2>&1
 
 # Stop here if it is installed already.
 ! has_sha256 "$weave" "$sha256" || exit 0

@@ -9,8 +9,6 @@
 
 # Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
-# Defines `refuse CODE REASON [DATA]`, which prints the reason and exits.
-. ./lib/reason.sh
 
 mtu=$1 format=$2
 
@@ -18,7 +16,7 @@ set -f
 exec </dev/null
 
 command -v nsenter >/dev/null || refuse 69 no-nsenter
-docker version >/dev/null 2>&1 || refuse 69 docker-down
+gated docker version >/dev/null 2>&1 || refuse 69 docker-down
 
 links=$(ip -o link show) || exit 1
 # A host without a bridge gets the MTU from weave's next start.
@@ -39,10 +37,10 @@ set_mtu() {
 set_containers() {
   # `INNER@OUTER` for each link on the bridge: the indexes of its two ends.
   ends=$(ip -o link show | sed -n 's/^\([0-9]*\): [^ ]*@if\([0-9]*\): .* master weave .*/ \2@\1 /p')
-  ids=$(docker ps --format '{{.ID}} {{.Names}}' | sed 's/ .*//')
+  ids=$(gated docker ps --format '{{.ID}} {{.Names}}' | sed 's/ .*//')
   [ -n "$ids" ] || return 0
   # shellcheck disable=SC2086 # Split into ids.
-  for pid in $(docker inspect -f "$format" --type container $ids 2>/dev/null | sed 's/.* //'); do
+  for pid in $(gated docker inspect -f "$format" --type container $ids 2>/dev/null | sed 's/.* //'); do
     # `INNER@OUTER=NAME` for each link in the container.
     for end in $(nsenter -t "$pid" -n ip -o link show 2>/dev/null | sed -n 's/^\([0-9]*\): \([^ ]*\)@if\([0-9]*\): .*/\1@\3=\2/p'); do
       case $ends in *" ${end%%=*} "*) set_mtu "${end#*=}" nsenter -t "$pid" -n || return ;; esac

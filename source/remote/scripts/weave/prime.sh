@@ -9,8 +9,6 @@
 
 # Takes the first four arguments, exports the unit's variables, and defines `exec_weave`.
 . ./lib/weave-setup.sh
-# Defines `explain REASON`, which prints a reason for the console.
-. ./lib/reason.sh
 
 # The output goes to deleted files, so there is nothing to clean up later.
 folder=$(umask 077; mktemp -d) || exit 70
@@ -35,7 +33,7 @@ for _ in 1 2 3 4 5; do
   cat <&4
   cat <&6 >&2
   # 125 is the exit code of a failed `docker run`. Tell if that is because Docker is down.
-  [ "$code" != 125 ] || docker version >/dev/null 2>&1 || explain docker-down
+  [ "$code" != 125 ] || gated docker version >/dev/null 2>&1 || explain docker-down
   exit "$code"
 done
 explain prime-waits

@@ -10,7 +10,7 @@ exec </dev/null
 systemctl stop -- "$unit"
 run_weave stop
 # A launch removes a container that has exited, but not one that never ran.
-docker rm -- "$container" >/dev/null 2>&1
+gated docker rm -- "$container" >/dev/null 2>&1
 # A unit that has failed too often refuses to start.
 systemctl reset-failed -- "$unit" 2>/dev/null
 exec systemctl start -- "$unit"

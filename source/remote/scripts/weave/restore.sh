@@ -15,7 +15,6 @@
 . ./lib/weave-setup.sh
 
 . ./lib/keep.sh
-. ./lib/reason.sh
 . ./lib/start-units.sh
 
 set -f
@@ -24,7 +23,7 @@ process_format=$1 state=$2
 
 # request CURL-ARGUMENT...: asks weave. `weave dns-add` would start a container for each name, which takes a second.
 request() {
-  if command -v curl >/dev/null; then prefix=; else prefix="docker exec $container"; fi
+  if command -v curl >/dev/null; then prefix=; else prefix="gated docker exec $container"; fi
   $prefix curl -q -gsSf --noproxy '*' -m 10 "$@"
 }
 
@@ -52,7 +51,7 @@ add_name() {
   12:*)
     is_container=true
     # $id, which is `ID PID`, is reused if the previous name had the same container.
-    case $id in "$owner"*) ;; *) id=$(docker inspect -f "$process_format" --type container "$owner") || return ;; esac ;;
+    case $id in "$owner"*) ;; *) id=$(gated docker inspect -f "$process_format" --type container "$owner") || return ;; esac ;;
   *) is_container=false id=$owner ;;
   esac
   request -X PUT -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
@@ -62,7 +61,7 @@ add_name() {
 find_successor() {
   # Until then, the old container may still have the name.
   case $(systemctl show -p ActiveState,Job -- "$owning_unit") in *Job=[1-9]* | *activating*) return 1 ;; esac
-  found=$(docker inspect -f "$process_format" --type container "$owner" 2>/dev/null) && [ "${found#* }" != 0 ] || return
+  found=$(gated docker inspect -f "$process_format" --type container "$owner" 2>/dev/null) && [ "${found#* }" != 0 ] || return
   found=$(run_weave ps "$(printf %.12s "$found")" | tr -d '\r' | awk -v old="$address" '
     function subnet(ip, bits,  byte) {
       split(ip, byte, ".")

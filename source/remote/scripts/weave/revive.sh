@@ -20,8 +20,8 @@ while [ $# -ge 3 ]; do
     *" $2 "*) ;;
     *)
       case $1 in
-      start | restart) if docker "$1" "$2"; then has_started=yes; else put_off="$put_off$2 "; fi ;;
-      connect) docker network connect weave "$2" ;;
+      start | restart) if gated docker "$1" "$2"; then has_started=yes; else put_off="$put_off$2 "; fi ;;
+      connect) gated docker network connect weave "$2" ;;
       attach) run_weave attach $3 "$2" ;;
       esac </dev/null || code=1
       ;;

@@ -11,8 +11,6 @@
 
 # Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
-# Defines `refuse CODE REASON [DATA]`, which prints the reason and exits.
-. ./lib/reason.sh
 
 state=$1 name=$2 run=$3 on=$4
 

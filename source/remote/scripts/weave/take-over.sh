@@ -14,7 +14,7 @@ start=$1 restarts=$2
 exec </dev/null
 
 systemctl enable -- "$unit" || exit
-[ "$restarts" = keep ] || docker update --restart=no "$container" >/dev/null || exit
+[ "$restarts" = keep ] || gated docker update --restart=no "$container" >/dev/null || exit
 
 case $start in
 attached) main="$(command -v docker) attach $container" ;;

@@ -7,10 +7,9 @@
 #             otherwise weave's
 
 . ./lib/weave-setup.sh
-. ./lib/reason.sh
 
-if running=$(docker inspect -f '{{.State.Running}}' --type container "$container" 2>/dev/null); then :
-elif docker version >/dev/null 2>&1; then running=absent
+if running=$(gated docker inspect -f '{{.State.Running}}' --type container "$container" 2>/dev/null); then :
+elif gated docker version >/dev/null 2>&1; then running=absent
 else refuse 76 docker-down; fi
 [ "$running" != true ] || refuse 76 weave-runs
 
