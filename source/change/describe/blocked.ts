@@ -1,5 +1,7 @@
+import { formatClock } from '../../base/text/formatting.ts';
 import { hasPart, hostRef, hostsIn, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import { dockerOutageOf } from '../../host/docker-outage.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { type CheckRecord, resultTexts } from '../checks/result.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
@@ -94,11 +96,22 @@ function blockedActions(run: Run, step: Step, blocks: readonly CheckRecord[]): r
   return actions;
 }
 
+/** Builds the panel of a step whose host is starting Docker; null for any other. That ends by itself, and so offers no override. */
+function dockerStartPanel(run: Run, { on }: Step, waited: Millis): DraftPanel | null {
+  if (!on || !run.context || isPlan(run)) return null;
+  const { facts } = lookUpHost(run.context, on);
+  const outage = facts && dockerOutageOf(facts);
+  if (outage?.kind !== 'starting') return null;
+  const headline = line(msg`Waiting for Docker to start on ${hostRef(on)}.`, { right: formatClock(waited) });
+  const lines = [headline, '', outage.detail, 'No action needed. The checks go on when Docker runs.'];
+  return panel('busy', 'waiting', lines, [leaveAction(run)]);
+}
+
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
 export const blockedPanel = (run: Run, step: Step, waited: Millis, likelyCause?: LikelyCause): DraftPanel => {
   const blocks = currentUnresolvedChecks(run).filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningPanel(run);
-  const waiting = waitingPanel(run, step, waited);
+  const waiting = dockerStartPanel(run, step, waited) ?? waitingPanel(run, step, waited);
   if (waiting !== null) return waiting;
   if (waitsForLogin(run, blocks))
     return panel('busy', 'logging in', ['The checks go on after the login.'], [leaveAction(run)]);

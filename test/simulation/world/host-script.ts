@@ -163,9 +163,10 @@ export const hostScript = async (
   const [, path = '', script = '', , , , stateDir, salt = '', ...questions] = args;
   const marks = files.read(`${stateDir}/reclaimed`);
   const job = questions[0]?.includes('job') && files.read(`${stateDir}/job`);
-  const [container, ...config] = (
-    await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)
-  ).stdout.split('\n');
+  const isSpared = machine.dockerRuns && questions[0]?.includes('spare');
+  const [container, ...config] = isSpared
+    ? []
+    : (await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)).stdout.split('\n');
   const words = config.flatMap((line) => (line.startsWith('- ') ? line.slice(2) : []));
   const isDeep = questions.length > 0;
   const password = runningWeaver(host)?.options.password;
@@ -187,9 +188,10 @@ export const hostScript = async (
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
     machine.dockerRuns ? '' : '! container docker-stopped\n',
     wantsApplications && !machine.dockerRuns ? '! container-states failed docker\n' : '',
+    isSpared ? `${is('docker-state', 'runs')}! container docker-spared\n` : '',
     container ? is('container', container) : '',
-    !container && machine.dockerRuns ? flag('container-absent', true) : '',
-    runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
+    !container && machine.dockerRuns && !isSpared ? flag('container-absent', true) : '',
+    runningWeaver(host) && !isSpared ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
     isWhole ? is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) : '',

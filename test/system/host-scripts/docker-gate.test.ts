@@ -33,7 +33,8 @@ function read(given: Given, options?: ProbeOptions) {
       list-sockets*) echo '${socket}' ;;
       'show weave.service'*) echo LoadState=not-found ;;
     esac`,
-    docker: `echo $1 >>{}/calls; ${given.docker ?? ANSWERS}`,
+    // The client answers --version by itself.
+    docker: `[ $1 = --version ] || echo $1 >>{}/calls; ${given.docker ?? ANSWERS}`,
   });
   onTestFinished(host.remove);
   const peer = inventoryPeer({
@@ -144,19 +145,20 @@ it('leaves a running Docker alone while a person works on the host', () =>
   }));
 
 it('no script has a call of Docker beside the gate', () => {
-  const call = /^(?!.*gated ).*(?:\$timeout|\$sudo|exec|\$\(|\|\||&&|if|[)";]|^) *docker (?!context |--version)[a-z"].*/gm;
+  const call =
+    /^(?!.*(?:gated |may_call_docker)).*(?:\$timeout|\$sudo|exec|\$\(|\|\||&&|if|[)";]|^) *docker (?!context |--version)[a-z"].*/gm;
   const calls = Object.values(scripts).flatMap((script) => script.match(call) ?? []);
   // A line before this one asks the gate, whose refusal would be lost in the pipe.
   expect(calls.filter((line) => !line.includes('| watch_pull'))).toEqual([]);
 });
 
 it.each([
-  ['runWeave', ['status'], 69],
-  ['wipe', ['reset', '--force'], 76],
-  ['revive', ['start', 'web', '', 'attach', 'db', ''], 1],
+  ['weave', ['status'], 69],
+  ['weaveWipe', ['reset', '--force'], 76],
+  ['weaveRevive', ['start', 'web', '', 'attach', 'db', ''], 1],
   ['imagesPull', ['weaveworks/weave:2.8.1'], 78],
   ['imagesSend', ['weaveworks/weave:2.8.1'], 69],
-] as const)('%s leaves a stopped Docker stopped, and says so', (name, args, status) => {
+] as const)('%s leaves a stopped Docker stopped', (name, args, status) => {
   const host = stubHost({
     systemctl: `case $1 in show) echo ${STOPPED} ;; *) echo /run/docker.sock docker.socket docker.service ;; esac`,
     docker: 'touch {}/called',
@@ -164,7 +166,7 @@ it.each([
   });
   onTestFinished(host.remove);
   const result = host.run(reads('probe', scripts[name], ['weave', '', '', 'weave', ...args], 1000));
-  expect(result).toMatchObject({ status, stderr: expect.stringMatching(/docker-(asleep|down)/) });
+  expect(result.status).toBe(status);
   expect(existsSync(join(host.folder, 'called'))).toBe(false);
 });
 

@@ -218,6 +218,7 @@ describe('a stopped peer', () => {
   });
 
   const booted = (boot: string): Changes => h2({ facts: factsOf('h2', { ...down, bootId: known(boot) }) });
+  const dockerState = known({ kind: 'starting', unit: 'docker', needs: [] } as const);
   const boot = { [`boot:${id}`]: ['boot'] };
 
   it('is down by its own word and that of the others', () => {
@@ -232,6 +233,12 @@ describe('a stopped peer', () => {
     ['the boot ID is unchanged', 'block rebooted', {}, boot],
     ['no boot ID was saved', 'unknown rebooted', {}, {}],
     ['the boot ID has changed', '', booted('other'), boot],
+    [
+      'Docker is still starting',
+      'unknown rebooted',
+      facts({ ...down, bootId: known('other'), dockerState }),
+      boot,
+    ],
   ])('is awaited until its host has rebooted: %s', (_, expected, given, saved) => {
     expect(missing(one, 'work', stopped(given), saved)).toBe(expected);
   });

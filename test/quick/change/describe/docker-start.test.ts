@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest';
+import { describeChange } from '../../../../source/change/describe/describe.ts';
+import type { DockerState } from '../../../../source/host/facts/docker-state.ts';
+import { knownFact, unknownFact } from '../../../../source/host/facts/known.ts';
+import { host } from '../../../support/cluster/world.ts';
+import { playChange, procedureFor } from '../../../support/plans/played-change.ts';
+
+/** Returns the panel of a restart of h2, whose Docker gets into this state while its stop is asked for. */
+function panelWhenDocker(kind: DockerState['kind']) {
+  const change = playChange(procedureFor('restart-peer', host('h2')));
+  change.toQuestion();
+  const reading = change.fixture.readings.get(host('h2'));
+  if (reading?.kind !== 'facts') throw new Error('h2 was not read');
+  const dockerState = knownFact({ kind, unit: 'docker', needs: [] });
+  const facts = { ...reading.facts, container: unknownFact('no answer'), dockerState };
+  change.fixture.readings.set(host('h2'), { ...reading, facts });
+  change.pass(300);
+  const { run, steps, now } = change.snapshot();
+  const { lines, actions } = describeChange(run, steps, now);
+  return { text: lines.map(({ text }) => text).join('\n'), actions: actions.map(({ action }) => action) };
+}
+
+it('a step waits calmly for a Docker that is starting', () => {
+  const { text, actions } = panelWhenDocker('starting');
+  expect(text).toContain('Waiting for Docker to start on h2');
+  expect(actions).not.toContain('override');
+});
+
+it('a step is blocked by a Docker that has failed', () =>
+  expect(panelWhenDocker('failed').text).toContain('Docker has failed on h2'));
