@@ -271,6 +271,9 @@ export const findingTable = {
   // Weave runs, but its script is gone, or its files have options at which it [would exit](starting.md#the-next-reboot).
   // Remedy: Correct that before the next reboot.
   'start-will-fail': {},
+  // Weave's bridge has [another type](starting.md#the-type-of-the-bridge) than its next start asks for, as on a kernel
+  // without openvswitch. Remedy: Set `WEAVE_NO_FASTDP=1`, or undo the edit.
+  'bridge-type': { suppressedBy: ['change'] },
   // Containers talk only by a rule that weave won't write again, because it uses [the other kind of
   // iptables](starting.md#iptables). It is a note if somebody has added that rule. Remedy: Switch the host's iptables, and
   // reboot it.

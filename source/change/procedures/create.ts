@@ -30,6 +30,11 @@ import {
   noSettingLost,
   sameEnvironmentFiles,
 } from '../checks/config/new-cluster-files.ts';
+import {
+  captureTransport,
+  describeTransport,
+  withTransport,
+} from '../checks/config/new-cluster-transport.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { factsOfHosts, readableHosts, UNKNOWN_HOST, withoutLeftOutHosts } from '../checks/host-lookup.ts';
@@ -135,6 +140,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       ...peerEntries.describe(context),
       ...install.describe(context),
       ...describeApiVersions(context, ids),
+      ...describeTransport(context, ids),
     ],
     hosts: [...members, ...outsideSuppliers],
     afterwards: network.afterwards,
@@ -168,6 +174,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
           expects: { hosts: ids, answer: 'ssh' },
           saveState: (context) => ({
             ...install.saveState(context),
+            ...captureTransport(context, ids),
             ...changeState.write({
               peerList: ids.map((id) => peerEntries.chosen(context, id)),
               copySource: chooseCopySource(context),
@@ -179,7 +186,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
           copyEnvironmentFileStep(run, host, {
             from,
             list: () => peerList,
-            edit: network.edit,
+            edit: (text, context) => network.edit(withTransport(text, saved), context),
             // A bare host has only just got its script.
             preconditions: [warningsAs('pass', scriptWorks([host.address]))],
             why: 'Every host gets the same PEERS and settings.',

@@ -27,6 +27,7 @@ import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/lin
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { answeringPeerReports, checkRule } from '../checks/reports.ts';
 import { warn } from '../checks/result.ts';
+import { bridgeFits } from '../checks/service/bridge.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
 import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
@@ -67,6 +68,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
       preconditions: [
         ...comeBackChecks(restart),
         ...willStart([id]),
+        bridgeFits([id]),
         warnOfRiskyStart([id]),
         warnOfClosedPorts([id], all),
         warnOfOnlyRelay([id]),

@@ -14,6 +14,7 @@ import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
+import { bridgeFits } from '../checks/service/bridge.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
 import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -40,6 +41,12 @@ export const restartWarnings = (id: HostAddress): readonly Check[] => [
   withReads(readsOn([id], 'packages'), restartsWithSameVersion(id)),
 ];
 
+type Options = Pick<Restart, 'mustReboot'> & {
+  readonly pauseForReboot: boolean;
+  /** Returns the hosts on which a plain restart will do. */
+  readonly withoutReboot?: (saved: SavedState) => readonly HostAddress[];
+};
+
 /**
  * Returns the parts of a procedure that restarts every peer in turn. No peer stops before the previous one is
  * back and the cluster is healthy. With `pauseForReboot`, the operator may patch or reboot each host while
@@ -47,19 +54,21 @@ export const restartWarnings = (id: HostAddress): readonly Check[] => [
  */
 export const rollingRestart = (
   members: readonly HostConfig[],
-  { pauseForReboot, mustReboot }: { readonly pauseForReboot: boolean } & Pick<Restart, 'mustReboot'>,
+  { pauseForReboot, mustReboot, withoutReboot }: Options,
 ) => {
   const all = hostAddresses(members);
   const restarts = members.map(
     (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true, mustReboot }),
   );
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
-  const turnOf = (restart: Restart, saved: SavedState) =>
-    restartTurn(restart, saved, {
+  const turnOf = (restart: Restart, saved: SavedState) => {
+    const isSpared = withoutReboot?.(saved).includes(restart.peer.address) === true;
+    return restartTurn(isSpared ? { ...restart, mustReboot: false } : restart, saved, {
       optional: msg`${hostRef(restart.peer.address)} is not restarted`,
       preconditions: clusterIsHealthy,
-      pauseForReboot,
+      pauseForReboot: pauseForReboot && !isSpared,
     });
+  };
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [
@@ -78,6 +87,7 @@ export const rollingRestart = (
         ]),
       ),
       ...willStart(all),
+      ...(mustReboot ? [] : [bridgeFits(all)]),
       warnOfRiskyStart(all),
       warnOfClosedPorts(all, all),
       warnOfOnlyRelay(all),

@@ -1,10 +1,11 @@
 import { mostCommon } from '../../base/majority.ts';
-import { listNames, lowerFirst } from '../../base/text/formatting.ts';
+import { listHosts, listNames, lowerFirst } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { compareNumerically } from '../../host/release.ts';
-import { assignVariables } from '../../host/startup/settings-edit.ts';
+import { bridgeType, nextBridgeType } from '../../host/startup/bridge-obstacles.ts';
+import { assignVariables, factsAfterEdit } from '../../host/startup/settings-edit.ts';
 import { type Rollout, weaveSettings } from '../../weave/settings.ts';
 import { type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import { valuesWork } from '../checks/config/new-values.ts';
@@ -14,6 +15,7 @@ import {
   valuesReachWeave,
   warnOfDoubtfulValues,
 } from '../checks/config/settings.ts';
+import { hostsWhere } from '../checks/host-lookup.ts';
 import { checkRule } from '../checks/reports.ts';
 import { exceptPresentSettings } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
@@ -38,7 +40,12 @@ import { rollingRestart } from './rolling-restart.ts';
 // restart together that also gives weave's bridges a new MTU.
 
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
-const setState = defineState({ hostsWithNewValues: listField('settled'), oldMtu: numberField('old-mtu') });
+const setState = defineState({
+  hostsWithNewValues: listField('settled'),
+  oldMtu: numberField('old-mtu'),
+  /** The hosts that need no reboot, since their bridge is of the type that the new values ask for. */
+  hostsWithRightBridge: listField('bridge-fits'),
+});
 
 const RESTART_TOGETHER = 'The peers get the value, and are restarted together.';
 
@@ -126,7 +133,11 @@ function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
   const { values, rollout } = input.params;
   const what = summarize(input.params);
   const mustReboot = rollout === 'reboot';
-  const rolling = rollingRestart(members, { pauseForReboot: mustReboot, mustReboot });
+  const rolling = rollingRestart(members, {
+    pauseForReboot: mustReboot,
+    mustReboot,
+    withoutReboot: (saved) => setState.read(saved).hostsWithRightBridge ?? [],
+  });
   /** Extends one peer's turn: its files are written first, and the start verifies the new values. */
   const withNewValues = (peer: HostConfig, turn: Turn): Turn => {
     const id = peer.address;
@@ -197,6 +208,19 @@ const buildChecklist = (input: SetInput): Checklist => {
 
   const usualMtu = (context: CheckContext) =>
     mostCommon(all.map((id) => currentMtu(context, id))) ?? undefined;
+  const sparedHosts = (context: CheckContext) =>
+    hostsWhere(context, all, (facts) => {
+      const after = factsAfterEdit(facts, assignVariables(values));
+      return after && bridgeType(facts) !== null && bridgeType(facts) === nextBridgeType(after);
+    }).filter((id) => !hasValuesInUse(context, id, values));
+  const describeSpared = (context: CheckContext) => {
+    const ids = sparedHosts(context);
+    return ids.length === 0
+      ? []
+      : [
+          msg`No reboot is needed on ${listHosts(ids)}: the bridge there has that type already, so weave is only restarted.`,
+        ];
+  };
   const preCheckStep = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
@@ -213,6 +237,7 @@ const buildChecklist = (input: SetInput): Checklist => {
       ...captureForRollback(context, all),
       ...setState.write({
         hostsWithNewValues: all.filter((id) => hasValuesInUse(context, id, values)),
+        hostsWithRightBridge: rollout === 'reboot' ? sparedHosts(context) : undefined,
         oldMtu: mtu ? usualMtu(context) : undefined,
       }),
     }),
@@ -226,7 +251,7 @@ const buildChecklist = (input: SetInput): Checklist => {
     steps: (saved) => [preCheckStep, ...restart.steps(saved), finalCheck({ preconditions: finalChecks })],
   };
   // There is no rollback then: a restart can't bring back what a reboot has changed.
-  if (rollout === 'reboot') return checklist;
+  if (rollout === 'reboot') return { ...checklist, aboutHosts: describeSpared };
 
   return {
     ...checklist,

@@ -18,6 +18,7 @@ import { canRunAsRoot, hostsReachable, warnIfUnreachable } from '../checks/hosts
 import { warnOfOutdatedPeerLists, warnOfUndecidedPeers } from '../checks/membership/peer-lists.ts';
 import { checkRule } from '../checks/reports.ts';
 import { warn } from '../checks/result.ts';
+import { warnOfOtherBridge } from '../checks/service/bridge.ts';
 import { enabledAtBoot, unitCanBeEnabled } from '../checks/service/service.ts';
 import { systemdReadsCopiedFile } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
@@ -67,6 +68,7 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
       ...withoutUnit.map((host) => onlyInPlan(copyCanReplaceDocker(source, host))),
       warnOfUndecidedPeers(),
       onlyInPlan(encryptionKept(from, ids)),
+      warnOfOtherBridge(from, hostAddresses(others)),
     ],
     expects: { hosts: hostAddresses(others), answer: 'ssh' },
     saveState: (context) => {

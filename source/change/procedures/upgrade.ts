@@ -28,6 +28,7 @@ import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
+import { bridgeFits } from '../checks/service/bridge.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { scriptWorks, willStartAnyVersion } from '../checks/service/start.ts';
 import {
@@ -106,6 +107,7 @@ const unlessOnTargetRelease = (id: HostAddress, target: TargetRelease, original:
  */
 const targetStartChecks = (ids: readonly HostAddress[], target: TargetRelease): readonly Check[] => [
   ...willStartAnyVersion(ids),
+  bridgeFits(ids),
   ...targetReleaseWillStart(ids, target),
 ];
 

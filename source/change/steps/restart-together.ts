@@ -24,6 +24,7 @@ import { checkRule } from '../checks/reports.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
 import { applicationsOn } from '../checks/running.ts';
+import { bridgeFits } from '../checks/service/bridge.ts';
 import {
   lockHeldOnAll,
   managedBySystemd,
@@ -152,6 +153,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         ringsAgree(all),
         peerNamesUnique(all),
         ...willStart(all),
+        bridgeFits(all),
         warnOfRiskyStart(all),
         warnOfClosedPorts(all, all),
         ...all.map(restartsWithSameVersion),
@@ -167,6 +169,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
           nobodyIsAway,
           comesBack,
           combineChecks('will-start', 'Weave will start on every host', all.flatMap(willStillStart)),
+          bridgeFits(all),
           warningsAs('pass', scriptWorks(all)),
           checkRule(passwordRule, all),
           ...preconditions,

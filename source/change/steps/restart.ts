@@ -31,6 +31,7 @@ import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { notRemovedAsDead } from '../checks/membership/tombstones.ts';
 import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
 import { rejoinsPartialMesh } from '../checks/network/partial-mesh.ts';
+import { bridgeFits } from '../checks/service/bridge.ts';
 import {
   captureBootId,
   lockHeldOn,
@@ -177,6 +178,7 @@ export const restartTurn = (
       ...stopChecks(restart),
       ...comeBackChecks(restart),
       ...willStillStart(id),
+      ...(restart.mustReboot ? [] : [bridgeFits([id])]),
       lockHeldOn(id),
     ],
   });
@@ -199,7 +201,12 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return startAndRejoinStep(restart, {
-    preconditions: [...comeBackChecks(restart), unlessOnlyPeer(others, sameRingIfAny(others))],
+    preconditions: [
+      ...comeBackChecks(restart),
+      // A plan would judge the bridge from before the reboot.
+      ...(restart.mustReboot ? [] : [bridgeFits([id])]),
+      unlessOnlyPeer(others, sameRingIfAny(others)),
+    ],
     postconditions: [
       unitRuns(id, { atBoot: false }),
       peerNameUnchanged(id),

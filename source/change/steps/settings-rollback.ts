@@ -7,6 +7,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { passwordInUse } from '../checks/config/password.ts';
 import { factsOfHosts } from '../checks/host-lookup.ts';
 import { allPeersAnswer, sameNetworkSettings } from '../checks/membership/peers.ts';
+import { bridgeFits } from '../checks/service/bridge.ts';
 import { startFailureReason } from '../checks/service/start.ts';
 import { captureStarts, wasStartedSince } from '../checks/service/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
@@ -121,6 +122,7 @@ export const settingsRollbackSteps = (
     id: 'restart-back',
     ...(restarted.length === 0 && { title: 'Restart weave with the old files' }),
     autoSkipReason: () => (restarted.length === 0 ? 'the change has restarted no peer' : null),
+    preconditions: [bridgeFits(hostAddresses(restarted))],
     postconditions: [passwordInUse(hostAddresses(restarted))],
     ...shared,
   });

@@ -18,6 +18,8 @@ const LOOPBACK_LINK =
   'lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN mode DEFAULT group default qlen 1000' +
   '\\    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00';
 
+const hasDatapath = ({ bridge, path }: Host): boolean => bridge !== null && path.hasFastdp;
+
 /** Returns the lines of `ip -o link show`. */
 const listLinks = (host: Host): readonly string[] => {
   const { bridge, path, containers } = host;
@@ -43,7 +45,7 @@ const listLinks = (host: Host): readonly string[] => {
     add(`${routerEnd}@vethwe-bridge`, path.mtu, stateOf(routerEnd));
     addBridgePort(`vethwe-bridge@${routerEnd}`, bridge === null ? 'off-bridge' : stateOf('vethwe-bridge'));
   }
-  if (path.hasFastdp) {
+  if (hasDatapath(host)) {
     add('datapath', path.mtu, 'ok');
     add('vxlan-6784', 65_535, 'ok', 'datapath');
   }

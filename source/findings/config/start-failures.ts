@@ -4,6 +4,7 @@ import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { hasByteOrderMark, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import { isRunning } from '../../host/peer-state.ts';
+import { bridgeTypeObstacle } from '../../host/startup/bridge-obstacles.ts';
 import {
   dockerRulesObstacle,
   reserveObstacle,
@@ -52,6 +53,7 @@ const INSTALL_DOCKER = 'Install Docker there.';
 const TITLES = {
   'docker-mismatch': (who: Message) => msg`Weave won't start again on ${who}`,
   'start-will-fail': (who: Message) => msg`Weave won't start again on ${who}`,
+  'bridge-type': (who: Message) => msg`Weave won't start again on ${who}`,
   'iptables-mixed': (who: Message) => msg`A reboot will cut off ${who}`,
   'no-new-containers': (who: Message) => msg`New containers can't start on ${who}`,
   'file-misread': (who: Message) => msg`systemd misreads the config file on ${who}`,
@@ -154,6 +156,10 @@ const nextStartObstacle = (host: AnyHost): Obstacle | null =>
     ? (lostScriptObstacle(host.facts) ?? launchObstacle(host.facts))
     : null;
 
+/** The bridge of a spare is old data, which has a finding of its own. */
+const wrongBridgeObstacle = (host: AnyHost): Obstacle | null =>
+  host.facts && 'state' in host ? bridgeTypeObstacle(host.facts, host.report?.hasFastdp) : null;
+
 /** Reports traffic that rests on a rule which weave won't write again. If the rule may be saved, that is a note. */
 function reportLeftoverRules(context: FindingContext) {
   const ofWeight = (weight: Obstacle['weight']) => (host: AnyHost) => {
@@ -178,6 +184,7 @@ export const reportStartObstacles = (context: FindingContext) => {
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
     ...reportObstacles(context, 'start-will-fail', nextStartObstacle),
+    ...reportObstacles(context, 'bridge-type', wrongBridgeObstacle),
     ...reportLeftoverRules(context),
     ...reportObstacles(context, 'no-new-containers', containerObstacle),
     ...reportObstacles(

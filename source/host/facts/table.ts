@@ -9,7 +9,7 @@ import { type Fact, readFact } from './fact.ts';
 import { debt, hooks, ready } from './hooks.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
-import { bridge, conntrack, firewall, iptables, leftBridge } from './path.ts';
+import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
 import { placements } from './placement.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
 import { failureLog, scriptVersion, systemd, trial, upgrade, userspace } from './script.ts';
@@ -42,6 +42,7 @@ export const factTable = {
   images,
   inUse,
   iptables,
+  openvswitch,
   systemd,
   trial,
   upgrade,

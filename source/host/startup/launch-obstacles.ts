@@ -59,7 +59,7 @@ const LISTEN_OPTIONS = {
 };
 
 /** Whether a switch is given, and not turned off as in `--no-dns=false`. */
-const isOn = (value: string | null): boolean => value !== null && !/^(?:false|f|0)$/i.test(value);
+export const isOn = (value: string | null): boolean => value !== null && !/^(?:false|f|0)$/i.test(value);
 
 /** Matches `[tcp://]HOST:PORT`. It captures the port, and the host unless that stands for all addresses. */
 const LISTEN_ADDRESS = /^(?:tcp:\/\/)?(?:0\.0\.0\.0|\[::\]|([^/]*)):(\d+)$/;

@@ -60,7 +60,7 @@ export const portObstacle = (facts: HostFacts): ObstacleResult => {
 
 /** The errors whose cause has a check of its own, which can tell whether it is gone. */
 const CHECKED_ERRORS =
-  /address already in use|overlaps with existing route| lookup |client version|environment files/;
+  /address already in use|overlaps with existing route| lookup |client version|environment files|Existing bridge type|Inconsistent bridge state/;
 
 const hasFailed = (unit: HostFacts['unit']): boolean =>
   unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');

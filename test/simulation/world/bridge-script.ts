@@ -45,7 +45,7 @@ export const bridgeFields = (machine: Machine, withDetails: boolean): readonly s
     ),
     ...(bridge === null && path.hasRouterLink ? ['router-link vethwe-bridge off-bridge'] : []),
     `bridge ${bridge === null ? 'missing' : `${path.isBridgeUp ? 'up' : 'down'} ${path.mtu}`}`,
-    ...(path.hasFastdp ? ['bridge-kind bridged_fastdp'] : []),
+    ...(bridge !== null && path.hasFastdp ? ['bridge-kind bridged_fastdp'] : []),
     `conntrack ${path.conntrack.count} ${path.conntrack.max}`,
     ...(answers && [...weaver.ends].some((end) => fellBackAt(machine.world, end) !== null)
       ? ['macs-known yes', ...attached.map((one) => `container-mac ${one.name} ${macOf(one)}`)]

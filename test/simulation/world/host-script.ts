@@ -1,6 +1,6 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { runningWeaver, SLEEVE_MTU } from '../../../source/demo/world/host.ts';
 import { isIp } from '../../../source/host/address.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { JOB_NAME } from '../../../source/remote/job.ts';
@@ -134,6 +134,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
   if (deep.includes('trial') && machine.dockerRuns) out += is('trial', 'docker-bridge-ip 0');
   if (/launch|starts/.test(deep)) out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
   if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${login ?? machine.host.address} 22`);
+  if (/starts/.test(deep)) out += flag('openvswitch', machine.host.defaultMtu !== SLEEVE_MTU);
   if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');
   for (let at = 0; at < asked.length; at += 3) {
     const [entry, address = '', port] = asked.slice(at);

@@ -8,6 +8,7 @@ import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { LAST_WITH_LEGACY } from '../../../host/release.ts';
+import { fallbackObstacle } from '../../../host/startup/bridge-obstacles.ts';
 import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
 import {
   launchObstacle,
@@ -172,9 +173,17 @@ const configObstacle = ({ peer, before, after }: Edited): Obstacle | null => {
   return possibleObstacle(because, 'Correct the config after this change.');
 };
 
+const needsNewBridge = (values: Assignments): boolean =>
+  [...values.keys()].some((name) => weaveSettings.get(name)?.rollout === 'reboot');
+
+const readsFor = (ids: readonly HostAddress[], values: Assignments) => [
+  ...readsOn(ids, 'launch'),
+  ...(needsNewBridge(values) ? readsOn(ids, 'starts') : []),
+];
+
 /** Checks that weave on every host starts and works with the new values. */
 export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Check =>
-  checkOn(readsOn(ids, 'launch'), 'values-work', 'Weave starts with the new settings', (context) => {
+  checkOn(readsFor(ids, values), 'values-work', 'Weave starts with the new settings', (context) => {
     const refused = mergeIssues([...values].map((assignment) => whyRefused(assignment) ?? null));
     if (refused) return refused;
     const otherPeerCount = ids.length - 1;
@@ -192,6 +201,7 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
         listenerObstacle(edited),
         bridgeObstacle(edited),
         limitObstacle(edited, otherPeerCount),
+        needsNewBridge(values) ? fallbackObstacle(after) : null,
         mtuObstacle(edited, otherPeerCount),
         configObstacle(edited),
       ].filter((obstacle) => obstacle !== null);

@@ -29,6 +29,7 @@ import { peerEntriesResolve, portsOpen } from '../network/network.ts';
 import { warnOfClosedVxlanPort } from '../network/transport.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { block, type CheckIssue, inconclusive, warn, withCommands, wrongChange } from '../result.ts';
+import { canMakeBridge } from '../service/bridge.ts';
 import { scriptsInUse } from '../service/installation.ts';
 import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 
@@ -232,6 +233,8 @@ export const readyForWeave = (
   noLeftovers(hosts, members),
   hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, copySource, members.length > 0 ? undefined : CREATE_WITH_NEWER_WEAVE),
+  // A new cluster gets the setting that its kernels need.
+  ...(members.length > 0 ? [canMakeBridge(hosts, copySource)] : []),
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
   connectionLimitAllows(hosts, members, copySource),

@@ -87,7 +87,7 @@ export const checkObstacles = (
  * Defines the check for one kind of obstacle, as a function of the hosts to check. Given a `copySource`, the check
  * judges each host as if it already had that host's files.
  */
-const obstacleCheck =
+export const obstacleCheck =
   (id: string, title: string, findObstacle: (facts: HostFacts, context: CheckContext) => ObstacleResult) =>
   (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
     // `starts` asks each host for the extra facts that decide whether weave can start.
@@ -214,7 +214,7 @@ export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
  * since it may be the repair for settings with which weave can't start.
  */
 export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[] =>
-  checks.filter(({ id }) => !['settings-valid', 'ports-free', 'last-start'].includes(id));
+  checks.filter(({ id }) => !['settings-valid', 'ports-free', 'last-start', 'bridge-type'].includes(id));
 
 /**
  * Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start

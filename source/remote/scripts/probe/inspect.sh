@@ -130,6 +130,7 @@ inspect() {
   emit_write_trials
   emit_protected_files
   if wants starts || wants upgrade; then emit_iptables; fi
+  if wants starts; then emit_openvswitch; fi
   # These two are in probe-extended.sh, as are emit_applications, emit_sockets and emit_placements.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi

@@ -38,6 +38,24 @@ emit_iptables() {
   esac
 }
 
+# Prints whether the kernel has openvswitch, without loading it. It is silent where there is no telling.
+emit_openvswitch() {
+  [ -d "$root/sys/module" ] || return 0
+  if [ -d "$root/sys/module/openvswitch" ]; then emit openvswitch yes; return; fi
+  modules=$root/lib/modules/$(uname -r)
+  # A dry run follows the site's rules. One that turns a module off reads `install openvswitch /bin/false`.
+  if steps=$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v openvswitch); then
+    case $steps in *'install '*false* | *'install '*true*) answer=no ;; *) answer=yes ;; esac
+    if read_first_line "$root/proc/sys/kernel/modules_disabled" && [ "$line" = 1 ] && [ -n "$steps" ]; then answer=no; fi
+    emit openvswitch $answer
+  elif grep -qs /openvswitch.ko "$modules/modules.dep" "$modules/modules.builtin"; then emit openvswitch yes
+  else
+    # It may be built into a kernel that has no folder of modules.
+    grep -q ' ovs_dp_' "$root/proc/kallsyms"
+    case $? in 0) emit openvswitch yes ;; 1) emit openvswitch no ;; *) [ ! -d "$modules" ] || emit openvswitch no ;; esac
+  fi
+}
+
 list_images() { ask_docker images --format '{{.Repository}}:{{.Tag}}'; }
 
 # Prints weave's images on the host, without their owner.

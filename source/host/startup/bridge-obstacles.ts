@@ -1,0 +1,97 @@
+import { consoleCommand, type Message, msg, shellRef } from '../../base/text/message.ts';
+import { knownValue } from '../facts/known.ts';
+import { type HostFacts, isContainerRunning } from '../host-facts.ts';
+import { FROM_VARIABLE } from './container-launch.ts';
+import { isOn, runningOptions } from './launch-obstacles.ts';
+import { nextLaunch } from './next-launch.ts';
+import { fatalObstacle, type Obstacle } from './obstacle.ts';
+import { launchOption, launchVariable } from './startup.ts';
+
+// Weave's bridge outlives a stop, and the router exits unless it has the type that its options ask for. Without
+// openvswitch, the first start falls back to a plain bridge, which every later start then refuses.
+
+export const NO_FASTDP = 'WEAVE_NO_FASTDP';
+const SET_NO_FASTDP = consoleCommand('set', `${NO_FASTDP}=1`);
+
+/** The types by weave's names for them, each with what asks for it. */
+const ASKED_BY = {
+  bridge: `${NO_FASTDP}=1`,
+  fastdp: `WEAVE_NO_BRIDGED_FASTDP=1, without ${NO_FASTDP}`,
+  bridged_fastdp: `neither ${NO_FASTDP} nor WEAVE_NO_BRIDGED_FASTDP`,
+} as const;
+type BridgeType = keyof typeof ASKED_BY;
+
+function typeAskedBy(has: (option: string) => boolean): BridgeType {
+  if (has('no-fastdp')) return 'bridge';
+  return has('no-bridged-fastdp') ? 'fastdp' : 'bridged_fastdp';
+}
+
+/** The script turns a switch on for any value of its variable, even for 0. */
+const typeInFiles = (facts: HostFacts): BridgeType =>
+  typeAskedBy((option) => {
+    const given = launchOption(facts, option);
+    return given === null ? launchVariable(facts, FROM_VARIABLE[option] ?? '') !== null : isOn(given);
+  });
+
+/** Returns the type that the next start asks for; null if that is not known. A wrapper is taken to do as it did before. */
+export function nextBridgeType(facts: HostFacts): BridgeType | null {
+  const byFiles = typeInFiles(facts);
+  const next = nextLaunch(facts);
+  if (byFiles !== 'bridged_fastdp' || (next?.hasAllOptions && next.hasAllVariables)) return byFiles;
+  return facts.setup?.containerArguments
+    ? typeAskedBy((option) => isOn(runningOptions(facts)(option)))
+    : null;
+}
+
+/** Returns the type of a host's bridge; null if it has none, or that is not known. */
+export function bridgeType({ bridge, path }: HostFacts): BridgeType | null {
+  const state = knownValue(bridge)?.state ?? 'missing';
+  return state === 'missing' ? null : (path.kind ?? 'bridge');
+}
+
+function remedyFor(facts: HostFacts, existing: BridgeType): Message {
+  if (existing !== 'bridge')
+    return `Give its settings ${ASKED_BY[existing]} again, or reboot the host, which deletes the bridge.`;
+  // `set` needs all peers to run, and refuses to change the MTU of those that have fast datapath.
+  const onAll = isContainerRunning(facts) ? msg`, or on all peers: ${SET_NO_FASTDP}` : '';
+  return msg`For fast datapath, see that modprobe openvswitch works there, and reboot the host. To keep the plain bridge, add ${NO_FASTDP}=1 to the environment file there${onAll}.`;
+}
+
+/** Weave calls this an inconsistent bridge state. It takes over an empty bridge. */
+const loneDatapathObstacle = ({ bridge, path }: HostFacts): Obstacle | null =>
+  knownValue(bridge)?.state === 'missing' && path.kind === 'bridged_fastdp'
+    ? fatalObstacle(
+        (on) => msg`Weave can't start again on ${on}: its bridge is gone, but the link "datapath" is left.`,
+        msg`Reboot the host, or first run there: ${shellRef('ip link add weave type bridge')}.`,
+      )
+    : null;
+
+/**
+ * Returns an obstacle if the next start would refuse the bridge that a host has. `hasFastdp` is what its running router
+ * says: the readings of early releases tell no type.
+ */
+export function bridgeTypeObstacle(facts: HostFacts, hasFastdp?: boolean): Obstacle | null {
+  const [existing, next] = [bridgeType(facts), nextBridgeType(facts)];
+  if (existing === null) return loneDatapathObstacle(facts);
+  if (next === null || existing === next) return null;
+  if (existing === 'bridge' && hasFastdp) return null;
+  const cause =
+    existing === 'bridge'
+      ? `it has a plain bridge, as on a kernel without openvswitch, and ${NO_FASTDP} is not set`
+      : `its bridge has the type ${existing}, and its settings ask for ${next}`;
+  return fatalObstacle((on) => msg`Weave can't start again on ${on}: ${cause}.`, remedyFor(facts, existing));
+}
+
+/** Whether weave would fall back to a plain bridge at its first start with these settings, and refuse it at its second. */
+export const wouldFallBack = (facts: HostFacts): boolean =>
+  knownValue(facts.openvswitch) === false && typeInFiles(facts) !== 'bridge';
+
+/** Returns an obstacle for a host that `wouldFallBack`. */
+export const fallbackObstacle = (facts: HostFacts): Obstacle | null =>
+  wouldFallBack(facts)
+    ? fatalObstacle(
+        (on) =>
+          msg`The kernel of ${on} has no openvswitch. Without ${NO_FASTDP}, weave would start there only once after each boot.`,
+        msg`Install that module, so that modprobe openvswitch works. Or let all peers use sleeve: ${SET_NO_FASTDP}.`,
+      )
+    : null;
