@@ -1,11 +1,34 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
 import type { PathDetails } from '../../../source/host/bridge-facts.ts';
+import { parseDirectives } from '../../../source/host/files/unit-directives.ts';
+import type { Setup } from '../../../source/host/host-facts.ts';
 import { bridgeTypeObstacle } from '../../../source/host/startup/bridge-obstacles.ts';
 import { known } from '../../support/cluster/host-facts.ts';
 import { factsOf, fileOf } from '../../support/cluster/world.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
+
+const { unitFile } = factsOf('h1');
+const setup: Setup = {
+  platform: null,
+  root: '',
+  unit: 'weave.service',
+  script: '/usr/local/bin/weave',
+  directives: parseDirectives(unitFile.content?.reveal() ?? '', unitFile.path ?? ''),
+  hidden: {},
+  patterns: [{ path: '/etc/sysconfig/weave', optional: true }],
+  dropIns: [],
+  isFileConfigured: true,
+  otherFiles: [],
+  runningArguments: null,
+  unitFiles: [],
+  has: new Map(),
+  otherUnits: [],
+  otherStarters: [],
+  dockerPath: null,
+  containerLaunch: null,
+};
 
 const NOTHING = /^$/;
 
@@ -22,6 +45,7 @@ it.each<[string, 'up' | 'missing', PathDetails['kind'], string, RegExp]>([
   ['a datapath whose bridge is gone', 'missing', 'bridged_fastdp', '', /"datapath" is left/],
 ])('judges the next start with %s', (_, state, kind, setting, because) => {
   const facts = factsOf('h1', {
+    setup,
     file: fileOf(['PEERS=10.77.0.11', setting]),
     bridge: known({ state, mtu: 1376 }),
     path: { ...factsOf('h1').path, kind },
