@@ -2,6 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { hasFastdp } from '../../cluster/transport.ts';
 import { hasByteOrderMark, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import { isRunning } from '../../host/peer-state.ts';
 import { bridgeTypeObstacle } from '../../host/startup/bridge-obstacles.ts';
@@ -157,8 +158,10 @@ const nextStartObstacle = (host: AnyHost): Obstacle | null =>
     : null;
 
 /** The bridge of a spare is old data, which has a finding of its own. */
-const wrongBridgeObstacle = (host: AnyHost): Obstacle | null =>
-  host.facts && 'state' in host ? bridgeTypeObstacle(host.facts, host.report?.hasFastdp) : null;
+const wrongBridgeObstacle = ({ peers }: FindingContext, host: AnyHost): Obstacle | null =>
+  host.facts && 'state' in host
+    ? bridgeTypeObstacle(host.facts, { here: host.report?.hasFastdp, anywhere: peers.some(hasFastdp) })
+    : null;
 
 /** Reports traffic that rests on a rule which weave won't write again. If the rule may be saved, that is a note. */
 function reportLeftoverRules(context: FindingContext) {
@@ -184,7 +187,7 @@ export const reportStartObstacles = (context: FindingContext) => {
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
     ...reportObstacles(context, 'start-will-fail', nextStartObstacle),
-    ...reportObstacles(context, 'bridge-type', wrongBridgeObstacle),
+    ...reportObstacles(context, 'bridge-type', (host) => wrongBridgeObstacle(context, host)),
     ...reportLeftoverRules(context),
     ...reportObstacles(context, 'no-new-containers', containerObstacle),
     ...reportObstacles(

@@ -49,11 +49,14 @@ export function bridgeType({ bridge, path }: HostFacts): BridgeType | null {
   return state === 'missing' ? null : (path.kind ?? 'bridge');
 }
 
-function remedyFor(facts: HostFacts, existing: BridgeType): Message {
+/** Whether the router of a host, and that of any peer, says that it has fast datapath. */
+type RunningFastdp = { readonly here?: boolean; readonly anywhere?: boolean };
+
+function remedyFor(facts: HostFacts, existing: BridgeType, { anywhere }: RunningFastdp): Message {
   if (existing !== 'bridge')
     return `Give its settings ${ASKED_BY[existing]} again, or reboot the host, which deletes the bridge.`;
   // `set` needs all peers to run, and refuses to change the MTU of those that have fast datapath.
-  const onAll = isContainerRunning(facts) ? msg`, or on all peers: ${SET_NO_FASTDP}` : '';
+  const onAll = isContainerRunning(facts) && !anywhere ? msg`, or on all peers: ${SET_NO_FASTDP}` : '';
   return msg`For fast datapath, see that modprobe openvswitch works there, and reboot the host. To keep the plain bridge, add ${NO_FASTDP}=1 to the environment file there${onAll}.`;
 }
 
@@ -66,20 +69,21 @@ const loneDatapathObstacle = ({ bridge, path }: HostFacts): Obstacle | null =>
       )
     : null;
 
-/**
- * Returns an obstacle if the next start would refuse the bridge that a host has. `hasFastdp` is what its running router
- * says: the readings of early releases tell no type.
- */
-export function bridgeTypeObstacle(facts: HostFacts, hasFastdp?: boolean): Obstacle | null {
+/** Returns an obstacle if the next start would refuse the bridge that a host has. */
+export function bridgeTypeObstacle(facts: HostFacts, fastdp: RunningFastdp = {}): Obstacle | null {
   const [existing, next] = [bridgeType(facts), nextBridgeType(facts)];
   if (existing === null) return loneDatapathObstacle(facts);
   if (next === null || existing === next) return null;
-  if (existing === 'bridge' && hasFastdp) return null;
+  // The readings of early releases tell no type.
+  if (existing === 'bridge' && fastdp.here) return null;
   const cause =
     existing === 'bridge'
       ? `it has a plain bridge, as on a kernel without openvswitch, and ${NO_FASTDP} is not set`
       : `its bridge has the type ${existing}, and its settings ask for ${next}`;
-  return fatalObstacle((on) => msg`Weave can't start again on ${on}: ${cause}.`, remedyFor(facts, existing));
+  return fatalObstacle(
+    (on) => msg`Weave can't start again on ${on}: ${cause}.`,
+    remedyFor(facts, existing, fastdp),
+  );
 }
 
 /** Whether weave would fall back to a plain bridge at its first start with these settings, and refuse it at its second. */

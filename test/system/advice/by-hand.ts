@@ -40,6 +40,14 @@ export const byHand: readonly Work[] = [
   { name: 'open UDP 6784', says: /^Open UDP port 6784/, work: cure('no-vxlan') },
   { name: 'let large packets pass', says: /^Correct the MTU of the network/, work: cure('pass-large') },
   {
+    name: 'install openvswitch',
+    says: /^For fast datapath, see that modprobe openvswitch works/,
+    work: onEach((machine) => {
+      machine.host.defaultMtu = null;
+      machine.reboot();
+    }),
+  },
+  {
     name: 'put the range back',
     says: /^Set --ipalloc-range 10\.32\.0\.0\/12 there/,
     work: onEach((machine) => replaceIn(machine, hostPaths.environmentFile, RANGE, '10.32.0.0/12')),

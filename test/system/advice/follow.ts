@@ -1,6 +1,6 @@
 import { formatLine, renderLines } from '../../../source/base/text/render.ts';
 import { typedWords } from '../../../source/cli/change/arguments.ts';
-import { viewNames } from '../../../source/cluster/describe/names.ts';
+import { renderForView, viewNames } from '../../../source/cluster/describe/names.ts';
 import { hostDisplayName } from '../../../source/cluster/describe/peer-status.ts';
 import type { Finding } from '../../../source/findings/index.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
@@ -71,13 +71,15 @@ export const adviceOfFinding = (site: Site, finding: Finding, waiting: readonly 
 
 /** Returns what the box of a blocked plan tells a person to do: its commands, or else what the finding says that it names. */
 export const adviceOfPlan = (site: Site, { lines }: Plan, waiting: readonly string[] = []): Advice => {
-  const cause = collectFindings(site.session.snapshot().view).find(({ title }) =>
-    lines.some((line) => line.includes(`finding: ${title}`)),
-  );
+  const { view } = site.session.snapshot();
+  const says = (text: string) => lines.some((line) => line.includes(text));
+  const cause = collectFindings(view).find(({ title }) => says(`finding: ${title}`));
   if (cause) return adviceOfFinding(site, cause, waiting);
   const command = printedCommand(lines)?.replace('HOST', site.configured.at(-1) ?? '');
   if (command !== undefined) return toRun(site, changeByCommand(site, command), waiting);
   if (commandsIn(lines).length > 0) return toPaste(site, lines);
+  const repeated = collectFindings(view).find(({ remedy }) => says(renderForView(view, remedy)));
+  if (repeated) return adviceOfFinding(site, repeated, waiting);
   throw new Error(`This leads nowhere:\n${lines.join('\n')}`);
 };
 

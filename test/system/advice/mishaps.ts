@@ -57,7 +57,11 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
       machine.host.defaultMtu = SLEEVE_MTU;
       machine.reboot();
     }),
-    row: ['mtu-differs: set WEAVE_MTU=1376', 'fastdp-missing: set WEAVE_NO_FASTDP=1'],
+    row: [
+      'mtu-differs: set WEAVE_MTU=1376',
+      'fastdp-missing: set WEAVE_NO_FASTDP=1',
+      'bridge-type: install openvswitch',
+    ],
   },
   'a jump of a clock': { make: onH2('wrong clock'), row: ['clock-skew: set the clock'] },
   'the start of a VPN': { make: onH2('route into the range'), row: ['range-overlap: delete the route'] },

@@ -1,5 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
+import { hasFastdp } from '../../../cluster/transport.ts';
 import { gapIn } from '../../../host/facts/fact-gaps.ts';
 import { isContainerRunning } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -12,15 +13,17 @@ import { type CopySourceLookup, checkObstacles, obstacleCheck } from './start.ts
 
 // Checks of the type of weave's bridge. They are not part of `willStart`, since a reset and a reboot delete the bridge.
 
-/** Checks that weave will accept the bridge that it has left. */
+/** Checks that weave will accept the bridge that it has left. An unreadable host is left to the checks beside it. */
 export const bridgeFits = (ids: readonly HostAddress[]): Check => ({
   ...predictable(
     checkOn(ids, 'bridge-type', 'Weave will accept its bridge', (context) =>
       checkObstacles(
-        (ids.length === 1 ? ids : readableHosts(context, ids)).map((id) => lookUpHost(context, id)),
+        readableHosts(context, ids).map((id) => lookUpHost(context, id)),
         (facts, { report }) =>
-          bridgeTypeObstacle(facts, report?.hasFastdp) ??
-          (isContainerRunning(facts) ? gapIn(facts, 'bridge') : null),
+          bridgeTypeObstacle(facts, {
+            here: report?.hasFastdp,
+            anywhere: context.view.peers.some(hasFastdp),
+          }) ?? (isContainerRunning(facts) ? gapIn(facts, 'bridge') : null),
       ),
     ),
   ),
