@@ -121,11 +121,14 @@ export function drainedFirst(given: Step, turn: Turn, change: ChangeScope): Step
 /** The host of the last maintenance, and the checksum of the after-start that a person has confirmed with its stop. */
 const maintenanceState = defineState({ confirmed: listField('hook-confirmed') });
 
-/** Whether a host owes that very after-start, and has not tried it yet. */
-export function wasConfirmedWithStop(context: CheckContext, id: HostAddress): boolean {
-  const [host, digest] = maintenanceState.read(context.saved).confirmed ?? [];
-  const isSame = host === id && digest !== undefined && digest === confirmedHooks(context, id).afterStart;
-  return isSame && hooksOn(context, id)?.debt?.failure === null;
+/** Whether the stop has announced the return of a host to service, which has not been tried yet. */
+export const wasReturnConfirmed = (context: CheckContext, id: HostAddress): boolean =>
+  maintenanceState.read(context.saved).confirmed?.[0] === id && hooksOn(context, id)?.debt?.failure === null;
+
+/** Whether after-start is still the one that the stop has announced. */
+export function isConfirmedHook(context: CheckContext, id: HostAddress): boolean {
+  const digest = maintenanceState.read(context.saved).confirmed?.[1];
+  return digest !== undefined && digest === confirmedHooks(context, id).afterStart;
 }
 
 /** Makes the stop of a maintenance announce after-start, so that its confirmation covers that hook. */

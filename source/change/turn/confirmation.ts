@@ -2,7 +2,7 @@ import { restoredHosts } from '../applications/steps.ts';
 import { restoresUnits } from '../applications/stopped-units.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { hostsWithAfterStart } from '../hooks/after-start.ts';
-import { wasConfirmedWithStop } from '../hooks/before-stop.ts';
+import { isConfirmedHook, wasReturnConfirmed } from '../hooks/before-stop.ts';
 import type { Step } from '../steps/step.ts';
 import { type ChangeScope, isMaintenance, startOf, type Turn, turnHosts } from '../steps/turn.ts';
 
@@ -29,9 +29,10 @@ export function confirmedWithStart(turn: Turn, change: ChangeScope): Turn {
  * of the start. Whoever has skipped one of the steps `before` it is asked.
  */
 export function coveredByStop(turn: Turn, before: readonly (Step | undefined)[]) {
-  const confirmedEarlier = (context: CheckContext) =>
-    turnHosts(turn).every((id) => wasConfirmedWithStop(context, id)) &&
-    !before.some((step) => step && context.wasSkipped?.(step.id));
+  const covers = (step: Step, context: CheckContext) =>
+    turnHosts(turn).every(
+      (id) => wasReturnConfirmed(context, id) && (!step.isAfterStart || isConfirmedHook(context, id)),
+    ) && !before.some((earlier) => earlier && context.wasSkipped?.(earlier.id));
   return (step: Step | undefined): Step | undefined =>
-    step && isMaintenance(turn) ? { ...step, confirmedEarlier } : step;
+    step && isMaintenance(turn) ? { ...step, confirmedEarlier: (context) => covers(step, context) } : step;
 }
