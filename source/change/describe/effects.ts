@@ -8,7 +8,7 @@ import { hostCount } from '../engine/tasks.ts';
 import { formatStepHosts, renderForRun } from '../engine/titles.ts';
 import { commandOf, receivingHosts, type Step, stepCommands, stepDiff } from '../steps/step.ts';
 import { diffLine, diffLines } from './diff-lines.ts';
-import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';
+import { type DraftLine, indentedLine, line, pastedLine, renderPanelLines } from './panel.ts';
 
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
@@ -53,7 +53,7 @@ const stepEffectLines = (run: Run, step: Step, isInFull = false): readonly Draft
     const { says, does } = group[0].command;
     const hosts = groups.length > 1 ? formatStepHosts(run, group) : '';
     return [
-      ...(says === undefined ? [] : [verbatimLine(`$ ${says}${hosts && `   # ${hosts}`}`)]),
+      ...(says === undefined ? [] : [pastedLine(`$ ${says}${hosts && `   # ${hosts}`}`)]),
       ...(does === undefined ? [] : [indentedLine(hosts ? msg`On ${hosts}: ${does}` : does)]),
     ];
   });
