@@ -81,6 +81,9 @@ export class ProbeFields {
   unknown(name: string): Unknown {
     const given = this.why(name);
     if (given === undefined) return UNREPORTED;
+    // A Docker that could not be asked about weave's container has not been asked anything else.
+    if (/^(?:unlisted|failed docker)\b/.test(given) && this.why('container')?.startsWith('docker-'))
+      return this.unknown('container');
     // Output saved by earlier releases has a clause in place of a reason word. Logic needs the word for this one.
     const why = given === 'docker does not answer on this host' ? 'docker-down' : given;
     const because = describeReason('probe', why);

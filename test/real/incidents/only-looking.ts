@@ -59,7 +59,7 @@ export const onlyLooking: Incident = {
       'plan restart h1',
       'plan restart h2',
       'plan restart --all --maintenance',
-      'plan upgrade',
+      'plan upgrade --from h1',
       'plan remove h2',
       `plan add ${site.peerAddress(newHost)}`,
     ];

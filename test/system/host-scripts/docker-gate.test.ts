@@ -46,7 +46,7 @@ function read(given: Given, options?: ProbeOptions) {
   if (result.kind !== 'facts') throw new Error(result.why);
   const log = join(host.folder, 'calls');
   const calls = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [];
-  return { state: result.facts.dockerState, calls };
+  return { state: result.facts.dockerState, facts: result.facts, calls };
 }
 
 const requires = (state: string) =>
@@ -116,6 +116,11 @@ it("names the snap's unit if that has failed", () => {
     value: { kind: 'failed', unit: 'snap.docker.dockerd.service' },
   });
 });
+
+it('gives the state of Docker as the reason for what it could not list', () =>
+  expect(read({ unit: STOPPED }, EVERYTHING).facts.sockets).toMatchObject({
+    because: 'Docker is stopped',
+  }));
 
 it('waits only once for a Docker that hangs', () => {
   expect(read({ unit: RUNS, docker: 'exit 124' }, EVERYTHING)).toMatchObject({

@@ -5,9 +5,12 @@ import { knownFact, unknownFact } from '../../../../source/host/facts/known.ts';
 import { host } from '../../../support/cluster/world.ts';
 import { playChange, procedureFor } from '../../../support/plans/played-change.ts';
 
-/** Returns the panel of a restart of h2, whose Docker gets into this state while its stop is asked for. */
-function panelWhenDocker(kind: DockerState['kind']) {
-  const change = playChange(procedureFor('restart-peer', host('h2')));
+/** Returns the panel of a change of h2, whose Docker gets into this state while the first question is open. */
+function panelWhenDocker(
+  kind: DockerState['kind'],
+  procedure: 'restart-peer' | 'remove-peer' = 'restart-peer',
+) {
+  const change = playChange(procedureFor(procedure, host('h2')));
   change.toQuestion();
   const reading = change.fixture.readings.get(host('h2'));
   if (reading?.kind !== 'facts') throw new Error('h2 was not read');
@@ -28,3 +31,6 @@ it('a step waits calmly for a Docker that is starting', () => {
 
 it('a step is blocked by a Docker that has failed', () =>
   expect(panelWhenDocker('failed').text).toContain('Docker has failed on h2'));
+
+it('a reset is blocked by a Docker that hangs', () =>
+  expect(panelWhenDocker('hangs', 'remove-peer').text).toContain("Docker doesn't answer on h2"));
