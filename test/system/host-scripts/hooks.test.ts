@@ -74,7 +74,11 @@ async function openLockedHost(beforeStop = '', afterStart = '') {
     'mkdir -p "$0"; exec 9>"$0/lock"; echo token >&9; flock 9; echo; exec cat',
     folder,
   ]);
-  onTestFinished(() => void lease.kill());
+  onTestFinished(() => {
+    // A watchdog that puts the host back would write into the folder while it is being removed.
+    host.shell('rm -f drained');
+    lease.kill();
+  });
   await once(lease.stdout, 'data');
   return { ...host, lease };
 }
