@@ -26,7 +26,8 @@ const hostKey = (): Shown => ({
   },
 });
 
-const letters = (text: string): string => text.replaceAll(/[\s┃]/g, '');
+/** Leaves out what the layout adds: blanks, the frame, and the backslash that continues a command. */
+const letters = (text: string): string => text.replaceAll(/\\\s*$|[\s┃]/g, '');
 
 /** The texts that a person must have seen. They come from the model, not from the screen's code. */
 const mustBeSeen = ({ state: { at }, panel }: ScreenContext): readonly string[] =>
