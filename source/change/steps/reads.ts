@@ -82,7 +82,7 @@ export const probeOptionsFor = (
   if (isOnlyEdited && reads.length === 0) return { files: true };
   // A person may stop Docker at any moment of their work.
   const step = steps[at];
-  const isWorkedOn = isVerifying && step && maintenanceOf(step)?.host === host;
+  const isWorkedOn = step && maintenanceOf(step)?.host === host;
   if (isWorkedOn && view?.peers.some(({ id, state }) => id === host && state === 'stopped'))
     return { files: true, spare: true };
   const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));

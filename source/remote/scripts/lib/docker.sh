@@ -16,7 +16,8 @@ docker_address=
 # When systemd was last asked, in hundredths of a second since the boot.
 docker_asked_at=0
 
-ask_systemd() { ${timeout-} systemctl "$@" 2>/dev/null </dev/null; }
+# Call it only in a subshell: it replaces that shell, which saves a process.
+ask_systemd() { exec ${timeout-} systemctl "$@" 2>/dev/null </dev/null; }
 
 # Sets $docker_state to that of $docker_unit.
 read_docker_unit() {

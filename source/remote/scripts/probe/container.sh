@@ -57,7 +57,8 @@ emit_container() {
   state=${state%%"$nl"*}
 
   if is_timeout "$code"; then emit_docker_outage hangs; return; fi
-  if ! wants files; then emit_docker_version & fi
+  # Asked in this shell, the gate's answer also serves the background jobs.
+  if ! wants files && can_ask_docker; then emit_docker_version & fi
   if [ "$code" = 0 ]; then
     emit docker-state runs
     emit container "$state"; emit_running_password; emit_running_arguments

@@ -58,7 +58,7 @@ was_start_refused() {
 # Looks for the unit of a daemon that systemd doesn't start on demand: the snap's, or the usual one at another address.
 find_docker_unit() {
   if [ "$docker_address" != default ]; then
-    contains "$(ask_systemd show docker.service -p ExecStart; $sudo cat "$root/etc/docker/daemon.json")" "${docker_address##*[:/]}" || return 0
+    contains "$(ask_systemd show docker.service -p ExecStart)$($sudo cat "$root/etc/docker/daemon.json")" "${docker_address##*[:/]}" || return 0
     read_docker_unit
   fi
   case $docker_state in absent | masked | stopped) ;; *) return 0 ;; esac
