@@ -51,7 +51,7 @@ const RESTART_TOGETHER = 'The peers get the value, and are restarted together.';
 
 const ROLLOUT_TEXTS: Readonly<Record<Rollout, string>> = {
   restart: 'The peers get the value and are restarted, one at a time.',
-  reboot: 'The hosts get the value one at a time, and you reboot each.',
+  reboot: 'The hosts get the value one at a time, and you reboot each that needs a new bridge.',
   together: RESTART_TOGETHER,
   mtu: RESTART_TOGETHER,
 };
