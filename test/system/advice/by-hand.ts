@@ -89,6 +89,7 @@ export const byHand: readonly Work[] = [
   mending('copy the script', /^Copy the weave script/, 'deleted weave script'),
   mending('make room', /^Free some space/, 'full /run'),
   mending('disable the other unit', /^Disable one of them/, 'second unit'),
+  mending('restart Docker', /Otherwise restart Docker/, 'hung Docker'),
   mending('wait longer', /^To wait longer/, 'slow Docker'),
   mending('lower the load', /^Check load and memory/, 'high load'),
   mending('wait for the start', /^If this stays, read its log/, 'starting'),

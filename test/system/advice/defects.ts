@@ -47,6 +47,7 @@ const defects = {
   'pruned image': { probe: replacing(/^= image weave:.*\n/m, '') },
   'second unit': { probe: withField('other-unit weave-old.service') },
   'slow Docker': { probe: withField('timed-out docker') },
+  'hung Docker': { probe: withField('docker-state hangs') },
   'high load': {},
   'byte order mark': {
     probe: (text, machine) =>

@@ -67,6 +67,7 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
   'the start of a VPN': { make: onH2('route into the range'), row: ['range-overlap: delete the route'] },
   'a file that fills /run': { make: onH2('full /run'), row: ['no-new-containers: make room'] },
   'the copy of a unit': { make: onH2('second unit'), row: ['setup-unclear: disable the other unit'] },
+  'a Docker that hangs': { make: onH2('hung Docker'), row: ['docker-unusable: restart Docker'] },
   'a slow answer of Docker': { make: onH2('slow Docker'), row: ['reading-timed-out: wait longer'] },
   'a rise of the load': { make: onH2('high load'), row: ['host-slow: lower the load'] },
   'a start that takes long': { make: onH2('starting'), row: ['not-ready: wait for the start'] },
