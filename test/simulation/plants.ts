@@ -129,6 +129,12 @@ export const plants = {
     right: 'hasHealthCheck(container) && (before.hasCheck || container.id !== before.id)',
     wrong: 'false',
   },
+  // A replica that has just begun to start is asked about.
+  'no-time-to-start': {
+    file: 'source/change/applications/out-elsewhere.ts',
+    right: 'workload.now - since < START_TIME',
+    wrong: 'false',
+  },
   // What has failed passes for something that a person has left out.
   'failed-unit-ignored': {
     file: 'source/change/applications/missing.ts',

@@ -29,6 +29,7 @@ const searches: Record<
     | 'sync-brings-back'
     | 'quiet-return'
     | 'stays-drained'
+    | 'no-time-to-start'
     | 'quiet-debt'
   >,
   readonly [invariant: string, seed: number]
@@ -99,6 +100,14 @@ it.each([
     'VIOLATION of hook-owed: ',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('notices the planted fault no-time-to-start', async () => {
+  const events = '0s service kv:majority:unit all; 19s hang-start kv h3 8s; 20s restart anna h2';
+  const schedule = `seed 3 peers 3 spares 0 services; ${events}`;
+  expect((await simulate('--plant=no-time-to-start', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of no-needless-question: ',
+  );
 });
 
 // Only a patient person sees a blocked step become ready, so a search would take long.

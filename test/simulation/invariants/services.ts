@@ -35,8 +35,10 @@ function isFragile({ traits }: ServiceSpec): boolean {
 /** Whether nothing fails or is deleted in this run, and its change is a restart. A reboot deletes what has `--rm`, even a job. */
 function isCalm({ traits, events }: Schedule): boolean {
   const reboots = events.some(({ verb }) => verb === 'maintain' || verb === 'patch-day');
+  // Docker calls a slow service unhealthy while it warms up, so no start of it is short.
+  const isSlow = events.some(({ service }) => service?.traits.includes('slow'));
   const isHarmless = ({ verb, service, lasts }: Event) => {
-    if (verb === 'hang-start') return lasts <= SHORT_START;
+    if (verb === 'hang-start') return lasts <= SHORT_START && !isSlow;
     const isLost = reboots && service?.traits.includes('rm');
     return HARMLESS.includes(verb) && !isLost && !(service && isFragile(service));
   };
