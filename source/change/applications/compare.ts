@@ -19,7 +19,7 @@ import {
   unitFault,
   type Verdict,
 } from './health.ts';
-import { hasPassedCheck, isReplica, listApplications } from './list.ts';
+import { hasEndedLikeItsKind, hasPassedCheck, isReplica, listApplications } from './list.ts';
 import { type HostPair, matchContainers, type Successor } from './successors.ts';
 import {
   hasHealthCheck,
@@ -126,6 +126,13 @@ function wasEndedByWork(before: ListedContainer, left: SeenContainer | undefined
   return !left.isTask && (backAt === null || left.exit.at < backAt);
 }
 
+/** The first jobs of a series pass for services, until others have ended. */
+const provesToBeJob = (before: ListedContainer, left: SeenContainer, host: HostPair): boolean =>
+  !before.isReplica &&
+  before.unit === null &&
+  !wasCutOff(before, host) &&
+  hasEndedLikeItsKind(host.workload, left);
+
 /** Whether a container that no longer runs has done its work, or never depended on weave. */
 function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
   const { role, hasCheck } = before;
@@ -158,7 +165,7 @@ function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, 
   const { workload } = host;
   if (left?.status === 'restarting')
     return { state: 'failed', says: `keeps failing (exit code ${left.exit.code})` };
-  if (hasFinished(before, left, host)) return ENDED;
+  if (hasFinished(before, left, host) || (left && provesToBeJob(before, left, host))) return ENDED;
   if (left?.status === 'paused') return { state: 'failed', says: 'is paused' };
   const owner = ownerOf(workload, before);
   if (owner && isAtWork(owner, workload.now))

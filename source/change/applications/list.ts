@@ -61,6 +61,14 @@ function roleOfUnkeptContainer(workload: Workload, container: SeenContainer): Ro
   return hasPassedCheck(container) ? 'service' : 'new';
 }
 
+/** Whether a container has ended as a short job does, and two others of its kind have, too. */
+export const hasEndedLikeItsKind = (workload: Workload, container: SeenContainer): boolean =>
+  container.status === 'exited' &&
+  container.exit.code === 0 &&
+  !container.hasRestartPolicy &&
+  container.exit.at - container.startedAt < LONG_RUN &&
+  countFinishedRuns(workload, container, workload.now - LONG_RUN) > 2;
+
 /** Returns the families of the containers on a host that are services beyond doubt. */
 const establishedFamilies = memoize(
   (workload: Workload): ReadonlySet<string> =>

@@ -55,7 +55,11 @@ function asOwed(application: Application): Application {
 }
 
 /** Returns what runs now, and what is not back: a fresh list alone would take that for broken, or forget it. */
-function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline): readonly Application[] {
+function renewList(
+  context: CheckContext,
+  id: HostAddress,
+  { backAt, stoppedAt }: Baseline,
+): readonly Application[] {
   const compared = compareOn(context, id);
   const missing = compared.filter((one) => isAbsence(one.verdict) && !isOver(one));
   const carried = missing.flatMap(({ application, verdict: { state } }) => {
@@ -72,14 +76,24 @@ function renewList(context: CheckContext, id: HostAddress, { backAt }: Baseline)
     (one): Application => (back.has(one.name) ? { ...one, mark: 'expected' } : one),
   );
   // A restart makes a service young again, and leaves finished containers like those of a job.
-  const services = new Set(
-    compared.flatMap(({ application, current }) =>
-      application.role === 'service' ? (current ?? application).name : [],
-    ),
+  const isUndisturbed = ({ application, current }: Comparison) =>
+    backAt === NEVER_STOPPED &&
+    isContainer(application) &&
+    !application.isReplica &&
+    current?.id === application.id &&
+    current.startedAt < stoppedAt;
+  const services = new Map(
+    compared
+      .filter(({ application }) => application.role === 'service')
+      .map((one) => [(one.current ?? one.application).name, one]),
   );
+  const staysService = ({ name, role }: Application) => {
+    const before = services.get(name);
+    return before !== undefined && !(role === 'job' && isUndisturbed(before));
+  };
   return mergeApplications(
     carried,
-    running.map((one) => (services.has(one.name) ? { ...one, role: 'service' } : one)),
+    running.map((one) => (staysService(one) ? { ...one, role: 'service' } : one)),
   );
 }
 
