@@ -68,6 +68,10 @@ const withHooks = {
   ],
   'the console is killed in a drain': [`${ONE}; seen:drain#1+2s crash anna`, 'h2 begins its drain'],
   'the change is paused in a drain': [`${ONE}; seen:drain#1+2s pause anna`, 'sees paused'],
+  'the link is cut in a long drain': [
+    `1s drains all 120s; ${ONE}; seen:drain#1+8s cut anna all 20s`,
+    'sees finished',
+  ],
   'each host is rebooted': ['20s patch-day anna', 'sees finished'],
 };
 
@@ -87,4 +91,11 @@ it("starts a plain container on the host's network again after a reboot", async 
   const { violation, lines } = await playSchedule(parseSchedule(schedule));
   expect(violation).toBeNull();
   expect(lines.join('\n')).toContain('sees finished');
+});
+
+it("doesn't ask about the first jobs of a series, which have passed their health checks", async () => {
+  const events = '0s service kv h1,h3; 70s jobs cron:check h3; 100s maintain anna h1';
+  expect(
+    (await playSchedule(parseSchedule(`seed 273 peers 3 spares 0 services; ${events}`))).violation,
+  ).toBeNull();
 });

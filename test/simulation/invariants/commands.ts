@@ -83,7 +83,8 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         covered.add(`${change.id} ${host.id} ${later}`);
     if (isPutBack ? !turn.drained?.includes(host) : !permit && !isCovered)
       log.violate('confirmed', `${what} was sent without a confirmation of its own.`);
-    if (turn.objections.length > 0)
+    // An objection to the stop is the very reason to take its drain back.
+    if (turn.objections.length > 0 && !isPutBack)
       log.violate('checked', `${what} was sent despite: ${turn.objections.join(' ')}`);
 
     const isOwn = (one: Host) => lockFileOn(one)?.session === session;

@@ -10,8 +10,8 @@ import { takeSeat } from '../seat.ts';
 const LONGEST_WAIT = 120_000;
 /** How long the operator looks at an application that the screen calls failed. */
 const FAILURE_WAIT = 20_000;
-/** How long the operator looks at a step that has failed. */
-const RETRY_WAIT = 5_000;
+/** How long the operator looks at a step that has failed, before each retry. A drain that a cut link has left may still run. */
+const RETRY_WAITS = [5_000, LONGEST_WAIT + 10_000];
 
 /**
  * An operator who may leave a question open for a while, accepts warnings, and goes on without an application or a hook only after
@@ -23,7 +23,7 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
   const readingTime = process.random() < 0.4 ? 0 : 14_000 * process.random();
   /** Such a person says no to a warning in a drain, and gives up where after-start fails. */
   const isCautious = process.random() < 0.3;
-  const [retried, worked] = [new Set<string>(), new Set<string>()];
+  const [retries, worked] = [new Map<string, number>(), new Set<string>()];
   /** The host that is owed after-start since its reboot, as long as nothing has gone wrong. */
   let rebooted: string | null = null;
   let obstacle = 'It was paused.';
@@ -63,8 +63,9 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
       turn.leftAt = history.now();
       return change.send({ kind: 'pause' });
     }
-    if (hasFailed && seat.waited() > RETRY_WAIT && run.lock.kind === 'held' && !retried.has(seat.place())) {
-      retried.add(seat.place());
+    const patience = RETRY_WAITS[retries.get(seat.place()) ?? 0] ?? Number.POSITIVE_INFINITY;
+    if (hasFailed && seat.waited() > patience && run.lock.kind === 'held') {
+      retries.set(seat.place(), (retries.get(seat.place()) ?? 0) + 1);
       log.count('people', 'retried');
       return change.send({ kind: 'retry' });
     }
