@@ -93,9 +93,27 @@ it("starts a plain container on the host's network again after a reboot", async 
   expect(lines.join('\n')).toContain('sees finished');
 });
 
-it("doesn't ask about the first jobs of a series, which have passed their health checks", async () => {
-  const events = '0s service kv h1,h3; 70s jobs cron:check h3; 100s maintain anna h1';
-  expect(
-    (await playSchedule(parseSchedule(`seed 273 peers 3 spares 0 services; ${events}`))).violation,
-  ).toBeNull();
+/** The seed and the events of runs in which the search has found a fault. */
+const found = {
+  'the first jobs of a series have passed their health checks': [
+    273,
+    '0s service kv h1,h3; 70s jobs cron:check h3; 100s maintain anna h1',
+  ],
+  'the stopped replica is of a newer version': [
+    535,
+    '0s service kv:majority:policy:attach all; 100s patch-day anna; 1s roll-out kv h3; 90s stop-replica kv h3 15s',
+  ],
+  'a service has ended among many jobs': [
+    563,
+    '0s service kv:host:exits h2,h3; 70s jobs cron:check all; 100s restart-all anna',
+  ],
+  'weave is back from a reboot before its host is read again': [
+    552,
+    '0s service kv:rare-check:policy h2; 0s drains all 15s; 100s patch-day anna',
+  ],
+};
+
+it.each(Object.entries(found))('keeps its promises if %s', async (_, [seed, events]) => {
+  const schedule = `seed ${seed} peers 3 spares 0 services; ${events}`;
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

@@ -56,12 +56,17 @@ export function findAtStake(context: CheckContext, host: HostAddress): readonly 
   });
 }
 
+/** During a rollout, replicas have different tags. */
+const withoutVersion = (image: string): string =>
+  image.startsWith('sha256:') ? image : image.replace(/(?::[^/@]*)?(?:@.*)?$/, '');
+
 function findTie(suspect: Suspect, atStake: readonly AtStake[]): Tie | undefined {
   const addresses = suspect.link?.addresses.map((cidr) => cidr.replace(/\/.*/, '')) ?? [];
   const tests: Record<Tie['by'], (other: AtStake) => boolean> = {
     connection: ({ remotes }) => addresses.some((address) => remotes.includes(address)),
     name: (other) => sharesName(suspect, other),
-    image: ({ image }) => image !== undefined && image === suspect.image,
+    image: ({ image }) =>
+      image !== undefined && withoutVersion(image) === withoutVersion(suspect.image ?? ''),
   };
   return TIES.flatMap((by) => {
     const other = atStake.find(tests[by]);

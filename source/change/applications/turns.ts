@@ -18,7 +18,7 @@ import {
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
 import { downtimeState, saveDowntimes } from './downtimes.ts';
-import { endedState } from './ended.ts';
+import { saveEnded } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
 import { isListOnHost } from './host-lists.ts';
@@ -112,10 +112,7 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
     verdict.state === 'back' &&
     current &&
     !workloadOn(context, id).containers?.some((one) => one.id === current.id);
-  const ended = compareOn(context, id).flatMap((one) =>
-    isOver(one) || hasMoved(one) ? one.application.name : [],
-  );
-  const { names = [] } = endedState.read(saved, id);
+  const ended = compareOn(context, id).filter((one) => isOver(one) || hasMoved(one));
   const applications = renewList(context, id, baseline);
   const hasGrown =
     mergeApplications(baseline.applications, applications).length > baseline.applications.length;
@@ -123,7 +120,11 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
     ...saveBaseline({ ...baseline, stop: 'elsewhere', applications }, id),
     ...(hasGrown && downtimeState.write({ joinedAt: Math.round(workloadOn(context, id).now) }, id)),
     ...saveAddressChanges(context, id),
-    ...(ended.length > 0 && endedState.write({ names: [...new Set([...names, ...ended])] }, id)),
+    ...saveEnded(
+      saved,
+      id,
+      ended.map(({ application }) => application),
+    ),
     ...(baseline.isPartial && saveDecision(saved, 'waived', [{ host: id, name: WHOLE_LIST }])),
   };
 }

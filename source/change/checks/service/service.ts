@@ -295,9 +295,8 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
     if (isRebooted(context, id)) return null;
     // Docker doesn't answer while a person restarts or upgrades it.
     const { report, container, facts } = lookUpHost(context, id);
-    // Docker is spared only while weave's port is closed.
-    if (report === null && facts?.container.known === false && facts.container.reason === 'docker-spared')
-      return null;
+    // Docker is spared only while weave's port is closed. If that has opened since, the next reading tells why.
+    if (facts?.container.known === false && facts.container.reason === 'docker-spared') return null;
     if (report === null && container === null)
       return unchecked(msg`Weave doesn't answer on ${hostRef(id)}, and Docker can't be asked now.`);
     return warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`);
