@@ -107,6 +107,14 @@ const found = {
     563,
     '0s service kv:host:exits h2,h3; 70s jobs cron:check all; 100s restart-all anna',
   ],
+  'the containers that serve in place of deleted ones come and go': [
+    777,
+    '0s service kv:rare-check:unit:slow h2,h3; 70s jobs cron:rm:check all; 100s restart-all anna; seen:stop#2 hang-start kv h2 3s',
+  ],
+  'a drain outlasts a cut link and a retry': [
+    850,
+    '0s drains h1 120s; 100s patch-day anna; seen:drain#1+2s cut anna all 20s',
+  ],
   'weave is back from a reboot before its host is read again': [
     552,
     '0s service kv:rare-check:policy h2; 0s drains all 15s; 100s patch-day anna',

@@ -118,9 +118,11 @@ function deletionIssue(
     serving.length > 0
       ? msg`Under the same name or service, these still serve: ${joinMessages(serving.slice(0, MAX_DESCRIBED), ', ')}${more}.`
       : 'Nothing else serves under the same name or service.';
-  return warn(
+  const warning = warn(
     msg`${listNames(gone.map(({ name }) => name))} on ${hostRef(id)} ${gone.length === 1 ? 'was' : 'were'} deleted, but not by this change. ${left} Accept if that was intended.`,
   );
+  // What serves in their place may come and go.
+  return { ...warning, key: [id, serving.length > 0, ...gone.map(({ name }) => name)].join() };
 }
 
 /** The name under which a person goes on without a host's list. */

@@ -73,7 +73,10 @@ export function startDrain(
 ): RunUpdate | null {
   const pending = pendingDrains(run, step);
   if (pending.length === 0 || run.context === null) return null;
-  const drained = [...run.drained.filter(({ on }) => !pending.some((again) => again.on === on)), ...pending];
+  const drained = [
+    ...run.drained.filter(({ on }) => !pending.some((again) => again.on === on)),
+    ...pending.map((one) => ({ ...one, isRepeated: isSent(run, one.on) })),
+  ];
   const saved = { ...run.saved, ...commandOf(step)?.drain?.saveBefore?.(run.context) };
   const confirmedGroup = run.confirmedGroup ?? new Map([...shown].filter(([id]) => id === step.id));
   const hook = { name: 'before-stop', putBack: putBackCommands(drained) } as const;
@@ -146,8 +149,12 @@ function applyHookOutcome(
   const failed = outcomes.find(({ outcome }) => !succeeded(outcome));
   if (failed === undefined)
     return (before.pausing && startPutBack(before, { kind: 'pause' }, now)) || checkAgain(before);
+  // A host refuses a second drain while the first, whose result was lost, still runs.
+  const mayStillDrain = (one: HostOutcome) =>
+    one.outcome.kind === 'lost' ||
+    (didNotRun(one) && before.drained.some(({ on, isRepeated }) => on === one.on && isRepeated));
   const run = without([
-    ...outcomes.filter(({ outcome }) => outcome.kind !== 'lost' && !succeeded(outcome)),
+    ...outcomes.filter((one) => !mayStillDrain(one) && !succeeded(one.outcome)),
     ...putBack.filter((one) => one.outcome.kind === 'exited' && !didNotRun(one)),
   ]);
   if (!failure && outcomes.every(didNotRun))

@@ -135,7 +135,7 @@ export type Run = {
   /** The ids of the steps whose command may have run. */
   readonly sent: ReadonlySet<string>;
   /** The drains that this session has sent, and that neither a stop nor after-start has followed. */
-  readonly drained: readonly DrainCommand[];
+  readonly drained: readonly (DrainCommand & { readonly isRepeated: boolean })[];
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
   /**
