@@ -104,7 +104,8 @@ it.each([
 
 it.each([
   ['without root', { id: 'echo 1000' }, 'needs-root'],
-  ['if Docker fails', { docker: 'exit 1' }, 'failed'],
+  ['if Docker is down', { docker: 'exit 1' }, 'docker-down'],
+  ['if Docker fails to list its containers', { docker: '[ "$*" != "ps -q" ]' }, 'failed'],
 ])('knows no sockets %s', (_, stubs, reason) => {
   expect(readSockets([], stubs)).toMatchObject({ known: false, reason });
 });
