@@ -3,10 +3,13 @@ import type { Host } from '../../../scripts/lab/host.ts';
 import { type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 import type { Site } from '../site.ts';
 
-/** What looking must leave as it is. An SSH login has units and mounts of its own. Containers are read past Docker. */
+/**
+ * What looking must leave as it is. An SSH login has units and mounts of its own. Containers are read past Docker, and
+ * mounts past systemd, whose mount units lag behind the kernel.
+ */
 const INVENTORY = {
   units: `systemctl list-units --state=active,activating,failed --plain --no-legend --full |
-    awk '$1 !~ /^(user[-@]|session-|run-user-|sshd?@)/ { print $1, $3 }'`,
+    awk '$1 !~ /^(user[-@]|session-|run-user-|sshd?@)|[.]mount$/ { print $1, $3 }'`,
   mounts: `awk '$2 !~ /^.run.user/ { print $2 }' /proc/1/mounts | sort`,
   tables: 'nft list tables; cat /proc/net/ip_tables_names /proc/net/ip6_tables_names; true',
   modules: 'cut -d " " -f 1 /proc/modules | sort',
