@@ -243,6 +243,8 @@ export class Machine {
   /** Reacts as systemd does when the host boots or goes down, or when weave ends. */
   #hostChanged(): void {
     const { host } = this;
+    // The probe reads the ports before it calls a program that could write them.
+    this.proc.writeListeners(host);
     if (this.#wasUp !== host.up) {
       this.#wasUp = host.up;
       this.#wasWeaveRunning = false;

@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clients, findClients } from '../world/clients.ts';
 import { addressNumber } from '../world/containers.ts';
-import type { Container, Host } from '../world/host.ts';
+import { type Container, type Host, runningWeaver } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
 
 /** Formats an address as `/proc/PID/net/route` does on a little-endian processor. */
@@ -42,12 +42,12 @@ export class ProcFiles {
   }
 
   /** Brings the files up to date. Call it before a program tells the probe what to look up there. */
-  update({ path: packetPath, containers }: Host): void {
+  update(host: Host): void {
+    const { path: packetPath, containers } = host;
     this.#set('1/cgroup', '0::/init.scope');
     // No real host has this file. It spares the demo a call of nft at every reading.
     this.#set('net/nftables', packetPath.firewalld ? 'firewalld' : '');
-    // Of the ports in use, only that of sshd is listed.
-    this.#set('net/tcp', '0: 00000000:0016 00000000:0000 0A');
+    this.writeListeners(host);
     this.#set('net/unix', '');
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(packetPath.conntrack.count));
@@ -58,6 +58,13 @@ export class ProcFiles {
     for (const pid of this.#processes.keys()) if (!processes.has(pid)) this.#files.remove(`proc/${pid}`);
     for (const [pid, text] of processes) if (this.#processes.get(pid) !== text) this.#writeProcess(pid, text);
     this.#processes = processes;
+  }
+
+  /** Writes the ports in use. Only those of sshd and weaveDNS are listed. */
+  writeListeners(host: Host): void {
+    this.#set('net/tcp', '0: 00000000:0016 00000000:0000 0A');
+    const weaveDns = runningWeaver(host) ? '\n0: 010011AC:0035 00000000:0000 07' : '';
+    this.#set('net/udp', `sl local_address rem_address st${weaveDns}`);
   }
 
   /** Writes the TCP sockets of the containers that serve others. */

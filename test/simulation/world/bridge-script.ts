@@ -50,6 +50,7 @@ export const bridgeFields = (machine: Machine, withDetails: boolean): readonly s
     ...(answers && [...weaver.ends].some((end) => fellBackAt(machine.world, end) !== null)
       ? ['macs-known yes', ...attached.map((one) => `container-mac ${one.name} ${macOf(one)}`)]
       : []),
+    ...(weaver ? ['weave-dns 172.17.0.1:53 weave.local yes', 'dns-listeners - 010011AC'] : []),
     'containers-known yes',
     ...attached.map(describe),
     ...attached.map((one) => `name-servers 172.17.0.1, ${shortId(one)}`),

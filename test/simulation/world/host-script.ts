@@ -132,7 +132,10 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
     out += flag('images-known', true) + is('image', [...all].join('\n'));
   }
   if (deep.includes('trial') && machine.dockerRuns) out += is('trial', 'docker-bridge-ip 0');
-  if (/launch|starts/.test(deep)) out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
+  if (/launch|starts/.test(deep)) {
+    out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
+    if (runningWeaver(machine.host)) out += is('port-in-use', 'udp 0035 010011AC');
+  }
   if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${login ?? machine.host.address} 22`);
   if (/starts/.test(deep)) out += flag('openvswitch', machine.host.defaultMtu !== SLEEVE_MTU);
   if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');

@@ -60,6 +60,7 @@ const notRecordedYet: readonly string[] = [
   'port-in-use',
   'address',
   'weave-dns',
+  'dns-listeners',
   'dns-upstream',
   'reset-proof-containers',
   'name-servers',

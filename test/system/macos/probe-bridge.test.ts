@@ -61,6 +61,7 @@ const read = ({
   onTestFinished(host.remove);
   const files = {
     'proc/1/cgroup': '0::/init.scope\n',
+    'proc/net/udp': 'sl local_address\n',
     'proc/sys/net/bridge/bridge-nf-call-iptables': '1\n',
     ...given.files,
   };
@@ -725,7 +726,7 @@ describe('what keeps containers off the network', () => {
     ['host names', { docker: '*Config.Hostname*) exit 124 ;;', options: { names: true } }, 'docker-slow'],
     ['sidecars', { docker: "*'{{.State.Pid}}'*) exit 124 ;;" }, 'docker-slow'],
     ['the list of their ids', { docker: "'ps -q') exit 1 ;;" }, 'failed'],
-    ['the listeners for lookups', { files: { 'proc/self/stat': '1 (awk)\n' } }, 'unreadable'],
+    ['the listeners for lookups', { files: { 'proc/net/udp': '' } }, 'unreadable'],
     ['nothing', {}, undefined],
   ])('names the gap if it fails to read %s', (_, given, reason) => {
     const { facts } = read({

@@ -77,6 +77,5 @@ function dns_listeners(file,  line, field, list) {
 
 function print_dns_listeners() {
   if (first_line(proc "/net/udp") != "") print "= dns-listeners -" dns_listeners(proc "/net/udp") dns_listeners(proc "/net/udp6")
-  # The hosts of the demo have only a part of /proc.
-  else if (first_line(proc "/self/stat") != "") print "! container-details unreadable /proc/net/udp"
+  else print "! container-details unreadable /proc/net/udp"
 }
