@@ -25,6 +25,7 @@ import libHookRun from './scripts/lib/hook-run.sh' with { type: 'text' };
 import libHookSetup from './scripts/lib/hook-setup.sh' with { type: 'text' };
 import libInScope from './scripts/lib/in-scope.sh' with { type: 'text' };
 import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
+import libIsTimeout from './scripts/lib/is-timeout.sh' with { type: 'text' };
 import libKeep from './scripts/lib/keep.sh' with { type: 'text' };
 import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
 import libLockFolder from './scripts/lib/lock-folder.sh' with { type: 'text' };
@@ -142,6 +143,7 @@ const includes = {
   'lib/in-scope.sh': libInScope,
   'lib/flush.sh': libFlush,
   'lib/in-weave.sh': libInWeave,
+  'lib/is-timeout.sh': libIsTimeout,
   'lib/lock-checksum.sh': libLockChecksum,
   'lib/lock-folder.sh': libLockFolder,
   'lib/lock-holds-lease.sh': libLockHoldsLease,

@@ -28,9 +28,6 @@ export type Trial =
   | { readonly kind: 'timed-out'; readonly subcommand: string }
   | { readonly kind: 'failed'; readonly subcommand: string; readonly error: string | null };
 
-/** The exit codes of a command that `timeout` has ended. */
-const TIMED_OUT = [124, 137, 143];
-
 function readTrial(fields: ProbeFields): Known<Trial> {
   const runs = fields.all('trial').toSorted().map(splitFirstWord);
   if (runs.length === 0) return UNREPORTED;
@@ -38,7 +35,7 @@ function readTrial(fields: ProbeFields): Known<Trial> {
   if (word === undefined)
     return knownFact({ kind: 'passed', hasAskedRouter: runs.some(([one]) => one === 'status') });
   const subcommand = clean(word, 40);
-  if (TIMED_OUT.includes(Number(code))) return knownFact({ kind: 'timed-out', subcommand });
+  if (code === 'timeout') return knownFact({ kind: 'timed-out', subcommand });
   // Each trial has another container. With its id, no two errors would be the same, and an override would not last.
   const error =
     readError(fields, 'trial-said')?.replace(/\b[0-9a-f]{64}\b|weave-console-trial-[\w-]+/g, 'ID') ?? null;

@@ -21,6 +21,7 @@ exec 2>/dev/null </dev/null
 # Defines `export_settings UNIT FILE`, which exports the unit's variables, such as DOCKER_HOST.
 . ./lib/export-settings.sh
 . ./lib/docker.sh
+. ./lib/is-timeout.sh
 
 # The prefix for commands that could hang. The console sets $slowness for a slow host.
 timeout=
@@ -52,9 +53,7 @@ emit_journal() {
   $timeout systemctl show "$unit" -p ActiveEnterTimestampMonotonic,InactiveEnterTimestampMonotonic | emit_lines systemd
   command -v journalctl >/dev/null || { echo '! journal missing'; return; }
   lines=$($timeout journalctl -q _PID=1 "UNIT=$unit" -n 400 -o short-iso --no-pager)
-
-  # These are the exit codes of a command that `timeout` has ended.
-  case $? in 124 | 137 | 143) echo '! journal slow'; return ;; esac
+  if is_timeout $?; then echo '! journal slow'; return; fi
   # If not even one message of systemd (process 1) is visible, this user may not read the journal.
   [ -n "$lines" ] || [ -n "$($timeout journalctl -q _PID=1 -n 1 -o cat --no-pager)" ] || { echo '! journal cannot'; return; }
   printf '%s\n' "$lines" | grep -E ': (Start|Stop|Finished|Failed to start|Failed with result|Deactivated|Succeeded|[Mm]ain process exited)|entered failed state' |

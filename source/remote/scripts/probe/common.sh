@@ -64,8 +64,7 @@ fi
 timeout= long_timeout=
 if has timeout; then timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"; fi
 
-# is_timeout CODE: whether `timeout` has ended the command with this exit code.
-is_timeout() { case $1 in 124 | 137 | 143) return 0 ;; *) return 1 ;; esac; }
+. ./lib/is-timeout.sh
 
 # timed NAME COMMAND...: runs a command that has a time limit, and emits `timed-out NAME` if it ran out.
 # Descriptor 3 is the output of the probe.

@@ -102,9 +102,8 @@ why_closed() {
   case $1 in
   *'Connection refused'*) echo refused ;;
   *'No route to host'* | *' is unreachable'* | *'Network unreachable'*) echo unreachable ;;
-  # The exit codes of a command that `timeout` has ended.
-  124' '* | 137' '* | 143' '* | *' timed out'*) echo timeout ;;
-  *) return 1 ;;
+  *' timed out'*) echo timeout ;;
+  *) is_timeout "${1%% *}" && echo timeout ;;
   esac
 }
 

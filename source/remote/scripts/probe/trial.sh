@@ -6,7 +6,7 @@
 #   $regular_files      the files that a change has read, one on each line (environment.sh, inspect.sh)
 
 # try_weave WORD: runs `weave WORD` in the environment of `exec_weave` (lib/weave-setup.sh). Prints its output, and then
-# its exit code.
+# its exit code or `timeout`.
 try_weave() {
   trial_name=weave-console-trial-$$-$1
   $sudo $long_timeout env -i PATH="$PATH" $settings ${control:+WEAVE_HTTP_ADDR=$control} \
@@ -14,10 +14,11 @@ try_weave() {
   trial_code=$?
   # `--rm` misses a container that hangs, and sometimes one that could not start.
   [ $trial_code = 0 ] || docker_within "$long_timeout" rm -f -v "$trial_name" >/dev/null
+  if is_timeout $trial_code; then trial_code=timeout; fi
   printf '\n%s\n' "$trial_code"
 }
 
-# emit_trial_of WORD: prints `trial WORD EXIT-CODE`, and after a failure the line that names its cause.
+# emit_trial_of WORD: prints `trial WORD EXIT-CODE|timeout`, and after a failure the line that names its cause.
 emit_trial_of() {
   can_ask_docker || return
   said=$(try_weave "$1" | cut_lines)

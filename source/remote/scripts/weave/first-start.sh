@@ -4,6 +4,7 @@
 # Arguments:         those of systemctl. The unit is the last.
 # Output, exit code: those of systemctl, or the reason `start-goes-on`.
 
+. ./lib/is-timeout.sh
 . ./lib/reason.sh
 
 exec </dev/null
@@ -13,7 +14,7 @@ command -v timeout >/dev/null || exec systemctl "$@"
 while :; do
   timeout 8 systemctl "$@"
   code=$?
-  # The second is the code of BusyBox. The job outlives its client.
-  case $code in 124 | 143) ;; *) exit $code ;; esac
+  is_timeout $code || exit $code
+  # The job outlives its client.
   case $(systemctl show -p ActiveState -- "$unit") in *=activating) explain start-goes-on; exit 0 ;; esac
 done
