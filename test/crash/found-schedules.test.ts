@@ -345,6 +345,11 @@ it.each([
     'Remove dead peer h1: done. · The traffic test left out h3.',
   ],
   [
+    'a half-added host that was removed as dead by its name is recognised at its address',
+    'seed 111014 peers 5 names literal; 70s add anna h6; ran:unit-enable-now#1+2s die receiver; ran:unit-enable-now#1+2s crash anna; seen:calm#1 come-back h6',
+    'web6 was removed, and runs weave again',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',
