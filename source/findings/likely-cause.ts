@@ -8,13 +8,17 @@ import {
   msg,
   partsOf,
 } from '../base/text/message.ts';
+import { ruleCheckId } from '../change/checks/reports.ts';
 import type { CheckRecord } from '../change/checks/result.ts';
 import { checkName } from '../change/checks/result.ts';
+import type { SymptomId } from '../change/checks/symptoms.ts';
 import type { Procedure } from '../change/procedure.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { findProcedure, procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import { rangeRule } from '../cluster/rules/consistency-rules.ts';
+import { encryptionRule, passwordRule } from '../cluster/rules/password-rules.ts';
 import { fixCommand, irreversibleFixes } from './finding.ts';
 import { collectFindings, type Finding } from './index.ts';
 import { type FindingId, traitsOf } from './table.ts';
@@ -51,52 +55,54 @@ const explainsAddresses = (finding: Finding): boolean => {
   return isElection === true || isDanger === true;
 };
 
-/**
- * The checks that see only a symptom, by their ids without the host, each with a test for the findings that can cause
- * it. All other checks name the cause themselves.
- */
-const symptoms: readonly {
-  readonly checks: readonly string[];
-  readonly canCause: (finding: Finding) => boolean;
-}[] = [
-  {
-    checks: [
-      'host-reached',
-      'answers',
-      'all-there',
-      'all-report',
-      'majority',
-      'most-answer',
-      'told',
-      'runs',
-      'electors',
-    ],
-    canCause: explainsSilence,
-  },
+const explainsLists = isOneOf('list-drift', 'not-uniform');
+const explainsEncryption = isOneOf('password-mismatch');
 
-  { checks: ['no-partition', 'full-mesh', 'heir', 'owners-in-sight'], canCause: explainsLinks },
-  {
-    checks: ['same-ring', 'nothing-pending', 'tokens', 'others-agree', 'at-most-one-ring', 'quorum-fits'],
-    canCause: explainsAddresses,
-  },
-  {
-    checks: ['same-lists', 'whole-list', 'own-list', 'strangers', 'come-back'],
-    canCause: isOneOf('list-drift', 'not-uniform'),
-  },
+type CanCause = (finding: Finding) => boolean;
+
+const causesBySymptom: Readonly<Record<SymptomId, CanCause>> = {
+  'host-reached': explainsSilence,
+  answers: explainsSilence,
+  'all-there': explainsSilence,
+  'all-report': explainsSilence,
+  majority: explainsSilence,
+  'most-answer': explainsSilence,
+  told: explainsSilence,
+  runs: explainsSilence,
+  electors: explainsSilence,
+  'no-partition': explainsLinks,
+  'full-mesh': explainsLinks,
+  heir: explainsLinks,
+  'owners-in-sight': explainsLinks,
+  'same-ring': explainsAddresses,
+  'nothing-pending': explainsAddresses,
+  tokens: explainsAddresses,
+  'others-agree': explainsAddresses,
+  'at-most-one-ring': explainsAddresses,
+  'quorum-fits': explainsAddresses,
+  'same-lists': explainsLists,
+  'whole-list': explainsLists,
+  'own-list': explainsLists,
+  strangers: explainsLists,
+  'come-back': explainsLists,
+  encrypts: explainsEncryption,
+  'copy-encrypts': explainsEncryption,
   // A host that has moved is an unknown peer at its new address.
-  { checks: ['peers-known'], canCause: ({ suggestedChange }) => suggestedChange?.kind === movePeer.kind },
-  { checks: ['same-range'], canCause: isOneOf('range-mismatch') },
-  {
-    checks: ['same-encryption', 'same-password', 'encrypts', 'copy-encrypts'],
-    canCause: isOneOf('password-mismatch'),
-  },
-  { checks: ['names-unique'], canCause: isOneOf('name-collision') },
-];
+  'peers-known': ({ suggestedChange }) => suggestedChange?.kind === movePeer.kind,
+  'names-unique': isOneOf('name-collision'),
+};
+
+/** The findings that can cause a block, by the id of its check without the host. All other checks name the cause. */
+const causesByCheck = new Map<string, CanCause>([
+  ...Object.entries(causesBySymptom),
+  [ruleCheckId(rangeRule), isOneOf('range-mismatch')],
+  [ruleCheckId(encryptionRule), explainsEncryption],
+  [ruleCheckId(passwordRule), explainsEncryption],
+]);
 
 /** Whether a finding causes a block: it is of a kind that can, and they are about the same host if both name any. */
 const causesSymptom = (finding: Finding, block: CheckRecord): boolean => {
-  const name = checkName(block);
-  if (!symptoms.some(({ checks, canCause }) => checks.includes(name) && canCause(finding))) return false;
+  if (!causesByCheck.get(checkName(block))?.(finding)) return false;
   const hosts = hostsIn(block.because);
   return hosts.length === 0 || finding.peers.length === 0 || finding.peers.some((id) => hosts.includes(id));
 };

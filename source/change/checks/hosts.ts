@@ -28,6 +28,7 @@ import {
 } from './result.ts';
 import { dockerOutageIssue } from './service/docker.ts';
 import { checkUnitFacts } from './service/service.ts';
+import { symptomId } from './symptoms.ts';
 
 // Checks of the hosts themselves: SSH, root access, Docker, clocks, and what an earlier weave has left there.
 
@@ -66,7 +67,7 @@ const unreachableIssue = (
 
 /** Checks that every host can be reached and read. */
 export const hostsReachable = (hosts: readonly HostAddress[]): Check =>
-  checkOn(hosts, 'host-reached', msg`${titleSubject(hosts)} can be reached`, (context) =>
+  checkOn(hosts, symptomId('host-reached'), msg`${titleSubject(hosts)} can be reached`, (context) =>
     mergeIssues(hosts.map((id) => unreachableIssue(context, id))),
   );
 

@@ -93,6 +93,8 @@ export const checkAllReports = (
   return checkAvailableReports(context, presentPeers(context, others), run);
 };
 
+export const ruleCheckId = ({ id }: Rule): string => `same-${id}`;
+
 /**
  * Checks that a rule of `cluster/rules` holds on the hosts. `rule.from` names the source of its data: weave's report
  * (`weave`), or the facts read from the host (`host`). Hosts that can't be asked are skipped: other checks report them.
@@ -104,7 +106,7 @@ export const checkRule = (
   ids: readonly HostAddress[],
   { level = block, doubt = inconclusive } = {},
 ): Check =>
-  checkOn(rule.from === 'host' ? ids : [], `same-${rule.id}`, rule.title, (context) => {
+  checkOn(rule.from === 'host' ? ids : [], ruleCheckId(rule), rule.title, (context) => {
     const answering = answeringPeerReports(context, ids).map(({ id }) => id);
     const available = rule.from === 'weave' ? answering : [...readableHosts(context, ids), ...answering];
     const asked = ids.filter((id) => available.includes(id));

@@ -17,6 +17,7 @@ import { checkRule } from '../checks/reports.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
 import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
+import { symptomId } from '../checks/symptoms.ts';
 import type { SavedState } from '../saved-state.ts';
 import {
   captureBeforeRestarts,
@@ -77,7 +78,7 @@ export const rollingRestart = (
       checkRule(passwordRule, all),
       ...restarts.map(({ peer, others }) => restartsWithSamePassword(peer.address, others)),
       combineChecks(
-        'come-back',
+        symptomId('come-back'),
         'Every peer can be stopped, and comes back as it is',
         restarts.flatMap((restart) => [
           ...stopChecks(restart),

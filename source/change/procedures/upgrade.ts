@@ -44,6 +44,7 @@ import {
   targetScriptPresent,
   weaveContainerRemoved,
 } from '../checks/service/upgrade.ts';
+import { symptomId } from '../checks/symptoms.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
@@ -249,7 +250,7 @@ function upgradePreCheck(
       ...(up.length === 0 ? [] : sameNetworkSettings(up, { version: false })),
       checkRule(passwordRule, all),
       combineChecks(
-        'come-back',
+        symptomId('come-back'),
         'Every peer can be stopped, and comes back as it is',
         turns.flatMap((turn) => [
           ...(turn.isDown ? [] : stopChecks(turn)),

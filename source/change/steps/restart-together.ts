@@ -41,6 +41,7 @@ import {
   unlessPeerIsAway,
   wasStartedSince,
 } from '../checks/service/together.ts';
+import { symptomId } from '../checks/symptoms.ts';
 import { parallelAction } from './action.ts';
 import { captureBeforeRestarts, comeBackChecks } from './restart.ts';
 import { hostAddresses, type Step, step } from './step.ts';
@@ -136,7 +137,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
   const restarts = members.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
   const nobodyIsAway = noPeerIsAway(all, ifLeftOut);
   const comesBack = combineChecks(
-    'come-back',
+    symptomId('come-back'),
     'Every peer comes back as it is',
     restarts.flatMap((restart) => comeBackChecks(restart, { password: false })),
   );

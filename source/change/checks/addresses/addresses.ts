@@ -32,6 +32,7 @@ import { mergeIssues } from '../merge-results.ts';
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 
 // Checks of the ring. Each peer reports its own copy. An entry is a range of addresses, identified by the first of
 // them, its "token".
@@ -74,7 +75,7 @@ export const sameRing = (
   ids: readonly HostAddress[],
   { orNone: allowsNoRing = false, byTokens: ignoresConnectionErrors = false }: RingOptions = {},
 ): Check =>
-  reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
+  reportsCheck(ids, symptomId('same-ring'), 'All peers agree on who owns which addresses', (reports) => {
     // A connection fails as `seeded-apart` if the rings at its two ends were created independently.
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
     if (refusing.length > 0 && !ignoresConnectionErrors) {
@@ -132,25 +133,30 @@ const describeOldName = ({ name, nickname, successor }: OldName): Message => {
  * `exceptSilent` is for a step in which another check reports the members that don't answer.
  */
 export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
-  reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
-    // Without `isSure`, the name may still be that of a member whose peer name is not known.
-    const oldNames = findOldNames(context.view).filter(({ isSure }) => isSure);
-    const silent = exceptSilent ? findSilentPeers(context, ids) : [];
-    const excusedHosts = [...new Set([...acceptedAbsentPeers(context), ...silent])];
-    const unreachable = findUnreachableOwners(reports).filter(
-      ({ name, size }) => size > 0 && !oldNames.some((oldName) => oldName.name === name),
-    );
-    const unexcused = ownersOtherThan(context, excusedHosts, unreachable);
-    const notInConfig = ownersOtherThan(context, ids, unexcused);
-    if (notInConfig.length > 0) {
-      const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
-      return msg`${describeUnreachable(notInConfig)}, and is not in the config here. ${advice}`;
-    }
-    return mergeIssues([
-      unexcused.length === 0 ? null : warn(`${describeUnreachable(unexcused)}.`),
-      ...oldNames.map((oldName) => warn(describeOldName(oldName))),
-    ]);
-  });
+  reportsCheck(
+    ids,
+    symptomId('owners-in-sight'),
+    'Every owner of addresses is reachable',
+    (reports, context) => {
+      // Without `isSure`, the name may still be that of a member whose peer name is not known.
+      const oldNames = findOldNames(context.view).filter(({ isSure }) => isSure);
+      const silent = exceptSilent ? findSilentPeers(context, ids) : [];
+      const excusedHosts = [...new Set([...acceptedAbsentPeers(context), ...silent])];
+      const unreachable = findUnreachableOwners(reports).filter(
+        ({ name, size }) => size > 0 && !oldNames.some((oldName) => oldName.name === name),
+      );
+      const unexcused = ownersOtherThan(context, excusedHosts, unreachable);
+      const notInConfig = ownersOtherThan(context, ids, unexcused);
+      if (notInConfig.length > 0) {
+        const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
+        return msg`${describeUnreachable(notInConfig)}, and is not in the config here. ${advice}`;
+      }
+      return mergeIssues([
+        unexcused.length === 0 ? null : warn(`${describeUnreachable(unexcused)}.`),
+        ...oldNames.map((oldName) => warn(describeOldName(oldName))),
+      ]);
+    },
+  );
 
 /**
  * Warns of unreachable owners of addresses that are none of these hosts. The peers remember only their names,

@@ -16,6 +16,7 @@ import { type Check, type CheckContext, check, mandatoryCheck } from '../check.t
 import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
 import { type CheckIssue, inconclusive, pass, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 import { sameRing, unownedAddressesIssue } from './addresses.ts';
 
 // Checks for `weave prime`, in which a quorum of peers agrees on the first ring. Two groups that each reach a quorum
@@ -92,7 +93,7 @@ function lackOfElectorsIssue({ view }: CheckContext): CheckIssue {
 
 /** Checks that enough peers answer for prime to reach its quorum. */
 export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
-  check('electors', 'Enough peers run for a quorum', (context) => {
+  check(symptomId('electors'), 'Enough peers run for a quorum', (context) => {
     const reports = answeringPeerReports(context, ids);
     const [firstPeer] = reports;
     const configuredPeerCount = firstPeer ? peerCountSetOn(context, firstPeer.id) : null;
@@ -125,7 +126,7 @@ export const everyAddressOwned = (ids: readonly HostAddress[]): Check =>
  * harmless with one ring, but would hide the damage of two.
  */
 export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
-  mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
+  mandatoryCheck(symptomId('at-most-one-ring'), 'There is one cluster', (context) =>
     checkAvailableReports(context, ids, (reports) => {
       const meetsOtherCluster = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
       // `sameRing` fails in this case, and explains the split.
@@ -160,7 +161,7 @@ export const peersKnowOwnAddress = (ids: readonly HostAddress[]): Check =>
  * one set by `--ipalloc-init`.
  */
 export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
-  check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
+  check(symptomId('quorum-fits'), 'Prime needs more than half of the peers', (context) => {
     const lack = lackOfElectorsIssue(context);
     if (lack !== null) return lack;
     if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);

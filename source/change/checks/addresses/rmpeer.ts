@@ -28,6 +28,7 @@ import { notRemovedBefore } from '../membership/tombstones.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, checkAvailableReports } from '../reports.ts';
 import { inconclusive } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './addresses.ts';
 
 // `weave rmpeer` makes the peer that runs it, the "executor", take over the addresses of a dead peer. Ownership is kept
@@ -94,7 +95,7 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
  * any of them.
  */
 const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('tokens', msg`All agree on the addresses of ${hostRef(id)}`, (context) =>
+  mandatoryCheck(symptomId('tokens'), msg`All agree on the addresses of ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id);
       // `deadPeerNameKnown` reports a missing name.

@@ -21,6 +21,7 @@ import {
 import { whyNotEditable } from '../membership/peer-lists.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 
 /** A function that returns the file as a step writes it, or null if that is not known. */
 export type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
@@ -45,7 +46,7 @@ export const sourceHasFiles = (from: HostAddress): Check =>
  */
 export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check => {
   const title = msg`PEERS on ${hostRef(from)} names all peers, and nobody else`;
-  return hostCheck(from, 'strangers', title, ({ file }, context) => {
+  return hostCheck(from, symptomId('strangers'), title, ({ file }, context) => {
     // If no host has a full list, no other source would be better. The check `peersComeFromFile` reports that.
     if (hasNoFullList(toRuleContext(context), members)) return null;
     const listed = resolvePeerList(context, file.peers ?? []);

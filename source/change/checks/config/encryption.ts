@@ -9,6 +9,7 @@ import { type Check, type CheckContext, check, checkOn } from '../check.ts';
 import { lookUpHost, toRuleContext } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 
 // Weave encrypts if it is started with a password, and links only with peers that have the same one. These checks
 // compare the password in a host's files, which counts from its next start, with the one that the peers run with.
@@ -101,8 +102,11 @@ const passwordIssue = (
 
 /** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */
 export const restartsWithSamePassword = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  checkOn([id], `encrypts:${id}`, msg`${hostRef(id)} comes back with the password of the others`, (context) =>
-    passwordIssue(context, id, others),
+  checkOn(
+    [id],
+    symptomId('encrypts', id),
+    msg`${hostRef(id)} comes back with the password of the others`,
+    (context) => passwordIssue(context, id, others),
   );
 
 /** Checks that a new host, which gets the files of `from`, gets the password that the members run with. */
@@ -110,7 +114,7 @@ export const copyHasClusterPassword = (
   from: (context: CheckContext) => HostAddress | null,
   members: readonly HostAddress[],
 ): Check =>
-  check('copy-encrypts', 'The new host gets the password that the peers run with', (context) => {
+  check(symptomId('copy-encrypts'), 'The new host gets the password that the peers run with', (context) => {
     const source = from(context);
     return source === null ? null : passwordIssue(context, source, members);
   });

@@ -12,6 +12,7 @@ import { checkFactsOfEach, lookUpHost, readableHosts, resolvePeerList } from '..
 import { whyNotEditable } from '../membership/peer-lists.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 
 // Checks for a new cluster, whose hosts all get a copy of one host's environment file.
 
@@ -58,7 +59,7 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
  * entry.
  */
 export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
-  checkOn(ids, 'strangers', 'PEERS names nobody else', (context) =>
+  checkOn(ids, symptomId('strangers'), 'PEERS names nobody else', (context) =>
     mergeIssues(
       readableHosts(context, ids).map((host) => {
         const droppedEntries = resolvePeerList(

@@ -26,6 +26,7 @@ import { type Check, type CheckContext, check, readsOn, withReads } from '../che
 import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports } from '../reports.ts';
+import { symptomId } from '../symptoms.ts';
 
 // The `adopt` command makes a systemd unit launch weave on every host, with PEERS from an environment file. This file
 // chooses that list, plans each host's new files, and checks the hosts before and after.
@@ -254,7 +255,7 @@ export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlann
 
 /** Checks that every linked peer is in the config. Any other peer would be missing from the complete PEERS list. */
 export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
-  check('peers-known', 'Every linked peer is in the config', (context) => {
+  check(symptomId('peers-known'), 'Every linked peer is in the config', (context) => {
     const reports = answeringPeerReports(context, ids).map(({ report }) => report);
     const configuredNames = new Set(ids.map((id) => lookUpHost(context, id).name));
     const unknown = findUnknownPeers(reports, configuredNames).filter(

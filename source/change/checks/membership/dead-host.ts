@@ -21,6 +21,7 @@ import {
 import { acceptedAbsentPeers, lookUpHost, weavePeerName, withoutLeftOutHosts } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
 import { type CheckIssue, inconclusive, unreadResult, warn, warnUnless, wrongChange } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 import { findDeadPeerName, findUnidentifiedOwners, nameToRemove, peerNameUnused } from './dead-peer-name.ts';
 
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
@@ -156,7 +157,7 @@ const mayBeSeen = (context: CheckContext, host: HostAddress, members: readonly H
 /** Checks that each remaining peer answers. A silent peer must seem dead too, and a person must accept its absence. */
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((other) =>
-    mandatoryCheckOn([other], `told:${other}`, msg`${hostRef(other)} answers`, (context) => {
+    mandatoryCheckOn([other], symptomId('told', other), msg`${hostRef(other)} answers`, (context) => {
       const host = lookUpHost(context, other);
       const hasPollFailed = host.silence !== null;
       // This passes if the peer has answered, and is unknown if it was not polled recently.
@@ -179,7 +180,7 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
  * That owner may be alive, and cut off together with `id`.
  */
 export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
+  mandatoryCheck(symptomId('strangers'), 'No other owner of addresses is missing', (context) => {
     // One of them may be the dead peer itself, which `deadPeerNameKnown` asks about first.
     if (findDeadPeerName(context, id).kind === 'unknown') return null;
     const dead = nameToRemove(context, id);

@@ -43,6 +43,7 @@ import {
 import { whyNotRoot } from '../hosts.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 
 // Checks of PEERS. A plan can run a `predictable` check on the predicted result of earlier steps.
 
@@ -182,7 +183,7 @@ export const peerListsComplete = (members: readonly HostAddress[], scope: ListSc
   const { only } = scope;
   const title = only ? msg`PEERS on ${hostRef(only)} names all peers` : 'PEERS names all peers';
   const hostsToRead = only ? [only] : members;
-  const checkId = only ? 'whole-list' : 'same-lists';
+  const checkId = symptomId(only ? 'whole-list' : 'same-lists');
   const complete = checkOn(hostsToRead, checkId, title, (context) => {
     const isAboutSolePeer = members.length === 1 && only !== undefined;
     if (isAboutSolePeer) return null;
@@ -198,19 +199,24 @@ export const peerListsComplete = (members: readonly HostAddress[], scope: ListSc
  */
 export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(
-    mandatoryCheckOn([id], 'own-list', msg`PEERS on ${hostRef(id)} names other peers`, (context) => {
-      if (others.length === 0) return null;
-      return checkHostFacts(context, id, (facts) => {
-        const { file } = facts;
-        const { peers, list } = analyzeStartup(facts);
-        // It is not understood where the unit takes its peers from. The plan warns of that already.
-        if (list.kind === 'unclear') return null;
-        if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
-        const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
-        if (resolvePeerList(context, peers).some(isOther)) return null;
-        return msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
-      });
-    }),
+    mandatoryCheckOn(
+      [id],
+      symptomId('own-list'),
+      msg`PEERS on ${hostRef(id)} names other peers`,
+      (context) => {
+        if (others.length === 0) return null;
+        return checkHostFacts(context, id, (facts) => {
+          const { file } = facts;
+          const { peers, list } = analyzeStartup(facts);
+          // It is not understood where the unit takes its peers from. The plan warns of that already.
+          if (list.kind === 'unclear') return null;
+          if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
+          const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);
+          if (resolvePeerList(context, peers).some(isOther)) return null;
+          return msg`PEERS on ${hostRef(id)} names no other peer: weave would make a cluster of its own. Correct it first.`;
+        });
+      },
+    ),
   );
 
 /** Returns why a file can't be edited, or null if it can. */

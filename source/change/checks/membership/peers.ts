@@ -14,6 +14,7 @@ import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '.
 import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '../reports.ts';
 import { block, warn, warnOfAbsence, withCommands } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 
 // Checks that the peers are fit for a change: enough of them answer, their names are unique, and none waits for
 // addresses. A "prime" (`weave prime`) is the vote in which a quorum of a new cluster first divides the IP range.
@@ -42,11 +43,13 @@ export const warnOfAbsentPeers = (
 
 /** Checks that weave answers on the host. */
 export const weaveAnswers = (id: HostAddress): Check =>
-  check(`answers:${id}`, msg`Weave on ${hostRef(id)} answers`, (context) => noAnswerIssue(context, id));
+  check(symptomId('answers', id), msg`Weave on ${hostRef(id)} answers`, (context) =>
+    noAnswerIssue(context, id),
+  );
 
 /** Checks that weave answers on every host. Peers that were accepted as absent count only if `strictly` is set. */
 export const allPeersAnswer = (ids: readonly HostAddress[], { strictly = false } = {}): Check =>
-  check(strictly ? 'all-there' : 'all-report', 'Weave answers on every host', (context) =>
+  check(symptomId(strictly ? 'all-there' : 'all-report'), 'Weave answers on every host', (context) =>
     mergeIssues((strictly ? ids : presentPeers(context, ids)).map((id) => noAnswerIssue(context, id))),
   );
 
@@ -65,7 +68,7 @@ export const sameNetworkSettings = (
 
 /** Checks that no two peers share a peer name, which breaks the mesh. A shared host name is only a warning. */
 export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
-  check('names-unique', 'Every peer has a name of its own', (context) => {
+  check(symptomId('names-unique'), 'Every peer has a name of its own', (context) => {
     const reports = answeringPeerReports(context, ids);
     /** Returns the peers that share the first value of `field` that occurs twice; none if all values differ. */
     const peersWithSame = (field: 'name' | 'nickname', among = reports): readonly HostReport[] => {
@@ -96,7 +99,7 @@ const waitsForQuorum = ({ ipam }: PeerReport): boolean => ipam?.paxos != null &&
 
 /** Checks that no prime waits for a quorum, and warns if containers wait for an address. */
 export const noPendingAllocations = (ids: readonly HostAddress[]): Check =>
-  reportsCheck(ids, 'nothing-pending', 'Nobody waits for a quorum or for addresses', (reports) => {
+  reportsCheck(ids, symptomId('nothing-pending'), 'Nobody waits for a quorum or for addresses', (reports) => {
     const voting = reports.filter(({ report }) => waitsForQuorum(report));
     if (voting.length > 0)
       return msg`Prime on ${listHosts(voting)} waits for a quorum. Start the missing peers first.`;
@@ -128,7 +131,7 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
  * other peer answers.
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  checkOn([id], 'majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
+  checkOn([id], symptomId('majority'), msg`The others are a majority without ${hostRef(id)}`, (context) => {
     // A peer that the change has gone on without counts again once it is back.
     const reports = answeringPeerReports({ ...context, hidden: undefined }, others).map(
       ({ report }) => report,
@@ -158,7 +161,7 @@ export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Ch
  * cluster.
  */
 export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
-  mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
+  mandatoryCheck(symptomId('most-answer'), 'Most of the remaining peers answer', (context) => {
     const answering = answeringPeerReports(context, ids).length;
     if (answering >= majorityOf(ids.length)) return null;
     const advice = 'Remove the dead peers first.';

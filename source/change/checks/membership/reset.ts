@@ -17,6 +17,7 @@ import { isAddressOfHost, isWeaveStopped, lookUpHost, weavePeerName } from '../h
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
 import { type CheckIssue, inconclusive, pass, warn, warnUnless, wrongChange } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 import { adviceIfSeen, describeMove, startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';
@@ -70,7 +71,7 @@ export const notLargerSide = (target: ResetTarget): Check =>
  * always fails: a person must know whose data is right, and override the check.
  */
 export const othersAreMajority = (target: ResetTarget): Check =>
-  check('majority', 'The others are a majority', (context) => {
+  check(symptomId('majority'), 'The others are a majority', (context) => {
     const { answering, all } = countResetPeers(context, target);
     if (answering >= majorityOf(all)) return null;
     const advice = msg`Override only if you know that ${hostRef(target.id)} has the wrong data.`;
@@ -92,7 +93,7 @@ export const othersAgreeOnRing = (target: ResetTarget): Check => {
   const { id, others } = target;
   // `byTokens` compares only the rings, and ignores errors of connections, which may be old.
   const ringCheck = sameRing(others, { byTokens: true });
-  return mandatoryCheck('others-agree', ringCheck.title, (context) => {
+  return mandatoryCheck(symptomId('others-agree'), ringCheck.title, (context) => {
     const result = ringCheck.run(context);
     const [largestGroup = [], ...otherGroups] = groupAgreeingPeers(context, others);
     // If a majority agrees, the peers that differ may be stale as well, and the result gets advice on them.

@@ -46,6 +46,7 @@ import {
   reportsCheck,
 } from '../reports.ts';
 import { block, type CheckIssue, inconclusive, unreadResult, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 import { areIndirect } from './partial-mesh.ts';
 
 // Checks of the connections between peers. Two peers are "linked" if they have a direct connection. A peer also "sees"
@@ -68,7 +69,7 @@ const partitionAdvice = (reports: readonly HostReport[], view: ClusterView): Mes
 
 /** Checks that the peers that answer all see each other, directly or through other peers. */
 export const noPartition = (ids: readonly HostAddress[]): Check =>
-  reportsCheck(ids, 'no-partition', 'All peers see each other', (reports, { view }) => {
+  reportsCheck(ids, symptomId('no-partition'), 'All peers see each other', (reports, { view }) => {
     const { state, parts } = detectPartition(reports);
     if (state === 'whole') return null;
     const sides = joinMessages(parts.map(listHosts), ' | ');
@@ -94,7 +95,7 @@ function missingLinks(context: CheckContext, reports: readonly HostReport[]): re
  * warning, unless `level` is another result, such as `block`.
  */
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
-  check('full-mesh', 'Every pair of peers is linked', (context) =>
+  check(symptomId('full-mesh'), 'Every pair of peers is linked', (context) =>
     checkAvailableReports(context, presentPeers(context, ids), (reports) => {
       const missing = missingLinks(context, reports);
       if (missing.length === 0) return null;
@@ -151,7 +152,7 @@ function lostHandoverIssue(context: CheckContext, id: HostAddress): CheckIssue {
  * has done so. `weave reset` refuses on a stopped peer, and loses the addresses of a dead one.
  */
 export const runsForHandover = (id: HostAddress): Check =>
-  checkOn([id], 'runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
+  checkOn([id], symptomId('runs'), msg`Weave runs on ${hostRef(id)}`, (context) => {
     const { problem, lastFacts } = lookUpHost(context, id);
     if (problem !== null) {
       const error = msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))}`;
@@ -174,13 +175,17 @@ export const runsForHandover = (id: HostAddress): Check =>
 
 /** Checks that the host is linked with a peer that can take over its addresses. Otherwise a reset would lose them. */
 export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('heir', msg`Another peer can take over the addresses of ${hostRef(id)}`, (context) => {
-    const { report } = lookUpHost(context, id);
-    if (isReset(lookUpHost(context, id))) return lostHandoverIssue(context, id);
-    if (report === null) return inconclusive(msg`Weave on ${hostRef(id)} doesn't answer now.`);
-    if (answeringPeerReports(context, others).some((other) => areLinked(report, other.report))) return null;
-    return msg`${hostRef(id)} is linked with no other peer: its addresses would be lost. Fix its links first.`;
-  });
+  mandatoryCheck(
+    symptomId('heir'),
+    msg`Another peer can take over the addresses of ${hostRef(id)}`,
+    (context) => {
+      const { report } = lookUpHost(context, id);
+      if (isReset(lookUpHost(context, id))) return lostHandoverIssue(context, id);
+      if (report === null) return inconclusive(msg`Weave on ${hostRef(id)} doesn't answer now.`);
+      if (answeringPeerReports(context, others).some((other) => areLinked(report, other.report))) return null;
+      return msg`${hostRef(id)} is linked with no other peer: its addresses would be lost. Fix its links first.`;
+    },
+  );
 
 /** Checks that the peer `on` has the addresses among its targets, which it connects to automatically. */
 export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check => {

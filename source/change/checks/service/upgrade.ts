@@ -25,6 +25,7 @@ import { type Check, type CheckContext, check, checkOn, mandatory, readsOn } fro
 import { lookUpHost } from '../host-lookup.ts';
 import { peerCheck } from '../reports.ts';
 import { block, inconclusive, warn } from '../result.ts';
+import { symptomId } from '../symptoms.ts';
 import { checkObstacles, IPTABLES_CHECK } from './start.ts';
 
 // Checks for an upgrade. A release of weave is a shell script, and the Docker images that this script starts. A host
@@ -193,7 +194,7 @@ export const targetImagesPresent = (ids: readonly HostAddress[], images: ImageSe
 
 /** Checks that weave answers on the host with the version of this release. */
 export const runsVersion = (id: HostAddress, { version }: Release): Check =>
-  peerCheck(block)(id, `runs:${id}`, msg`${hostRef(id)} runs weave ${version}`, (report) =>
+  peerCheck(block)(id, symptomId('runs', id), msg`${hostRef(id)} runs weave ${version}`, (report) =>
     report.version === version ? null : msg`${hostRef(id)} runs weave ${report.version}, not ${version}.`,
   );
 
