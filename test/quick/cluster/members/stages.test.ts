@@ -9,7 +9,7 @@ import { renderForView } from '../../../../source/cluster/describe/names.ts';
 import { syncSources } from '../../../../source/cluster/describe/sync-sources.ts';
 import { isGone, lockMembers } from '../../../../source/cluster/members/queries.ts';
 import { NO_HOST } from '../../../../source/cluster/members/removed-peers.ts';
-import { stageOf } from '../../../../source/cluster/members/stages.ts';
+import { stageOf, stageOnRecord } from '../../../../source/cluster/members/stages.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
 import { findingChanges } from '../../../../source/findings/timeline/finding-events.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
@@ -539,5 +539,22 @@ describe('an observer', () => {
     const reports = all(3).map((_, at) => ({ ipam: { entries: [], paxos: at < count ? paxos : null } }));
     const texts = said(buildView('c', hosts(3, {}, [], reports), { now: 1000 }));
     expect(texts.some((text) => text.startsWith('Too few peers can vote'))).toBe(isBlocked);
+  });
+});
+
+describe('a removal that has logged no address', () => {
+  const halfAdded = 'a1 add-peer given-up web6 - 10.9.0.6';
+  const reclaimed = 'r1 reclaim-peer finished web6 - web6';
+  const reused = 'a2 add-peer finished web7 - 10.9.0.6';
+
+  it.each([
+    ['takes that of an earlier add', [halfAdded, reclaimed], 'removed'],
+    ['takes that of the last add', [halfAdded, 'a2 add-peer given-up web6 - 10.9.0.7', reclaimed], 'spare'],
+    ['takes none that another host has got since', [halfAdded, reused, reclaimed], 'member'],
+    ['takes one that another host had before', [reused, halfAdded, reclaimed], 'removed'],
+    ['takes none from a later add', [reclaimed, halfAdded], 'joining'],
+  ])('%s', (_, changes, stage) => {
+    const { decisions } = viewOf({ weave: 'linked', listedOn, changes }).roster;
+    expect(stageOnRecord(decisions, '10.9.0.6')).toBe(stage);
   });
 });
