@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ChangeKind, changeKinds, procedures } from '../../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../../source/change/steps/reads.ts';
-import { stepHosts, stepUndo } from '../../../../source/change/steps/step.ts';
+import { commandOf, type Step, stepHosts, stepUndo } from '../../../../source/change/steps/step.ts';
 import { host } from '../../../support/cluster/world.ts';
 import { plainLines } from '../../../support/plans/messages.ts';
 import { changeOf, five, worldAt } from '../../../support/plans/steps.ts';
@@ -11,6 +11,16 @@ import { changeOf, five, worldAt } from '../../../support/plans/steps.ts';
 const jargon = /\b(?:ring|survivor|wipe|align|bootstrap|mend|alike|tells|ipam)s?\b/i;
 /** The checks that can pass only after a step that can't be undone. */
 const resultsOfSteps = ['nothing-left', 'old-data-gone', 'unit-runs', 'joined'];
+/** Besides the edits of files, these steps fail at the fence where the lock is missing, and don't wait for it. Add none. */
+const onlyFenced = [
+  /^\S+ (?:launch|prime|connect|forget|disable|mark|unmark|rmpeer)$/,
+  /^bootstrap\S* start$/,
+  /^(?:remove|replace)-peer (?:reset|retire-file)$/,
+  /^(?:wipe-peer retire-file|align enable|adopt take-over)$/,
+];
+const isOnlyFenced = (kind: ChangeKind, step: Step): boolean =>
+  commandOf(step)?.file !== undefined ||
+  onlyFenced.some((pattern) => pattern.test(`${kind} ${step.id.replace(/:.*/, '')}`));
 const noted: SavedState = {
   away: [host('h2')],
   list: [],
@@ -49,6 +59,24 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
       for (const one of hostsToRead(step)) expect(procedure.readHost(one, { at }).effect).toBe('reads');
     }
     expect(() => procedure.readHost('10.9.9.9')).toThrow(RangeError);
+  });
+
+  it('waits for the lock on each host that gets a command', () => {
+    const context = worldAt('01-launched-idle')();
+    const waitsFor = ({ preconditions }: Step, id: string) =>
+      preconditions.some(
+        (check) =>
+          check.id === 'locked' &&
+          check.run({ ...context, unlocked: new Map([[id, 'rebooted']]) }).level === 'block',
+      );
+    const unguarded = steps.filter(
+      (step) =>
+        commandOf(step) && !isOnlyFenced(kind, step) && !stepHosts(step).every((id) => waitsFor(step, id)),
+    );
+    expect(
+      unguarded.map(({ id }) => id),
+      'these steps need lockHeldOn',
+    ).toEqual([]);
   });
 
   it("checks, in a step that can't be undone, what the required steps after it need on that host or a new one", () => {
