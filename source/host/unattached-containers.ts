@@ -6,6 +6,7 @@ import type { ProbeFields } from './probe-fields.ts';
 //
 //   = unattached-container 0123456789ab db created        id, name, state
 //   = failed-container 0123456789ab always "no network"   id, restart policy, and maybe Docker's error as JSON
+//   = possible-sidecar 0123456789ab
 
 /** Whether a word is the first 12 digits of a container's id. */
 export const isContainerId = (word: string): boolean => /^[0-9a-f]{12}$/.test(word);
@@ -28,6 +29,8 @@ export type UnattachedContainer = {
    * `created`: it is set up for a network of weave's plugin, and has never run.
    */
   readonly state: (typeof STATES)[number];
+  /** Set if it has no network in Docker, and it is not known whose it shares. */
+  readonly mayBeSidecar?: true;
   /** Set if it is meant for the weave network, and Docker could not start it. */
   readonly failure?: {
     /**
@@ -57,6 +60,7 @@ export const readUnattached = (fields: ProbeFields): readonly UnattachedContaine
     const [id = '', name = '', word] = line.split(' ');
     const state = STATES.find((candidate) => candidate === word);
     if (!isContainerId(id) || state === undefined) return [];
-    return { id, name: safeContainerName(name, id), state, failure: failures.get(id) };
+    const doubt = fields.all('possible-sidecar').includes(id) && ({ mayBeSidecar: true } as const);
+    return { id, name: safeContainerName(name, id), state, failure: failures.get(id), ...doubt };
   });
 };

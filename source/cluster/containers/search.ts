@@ -96,10 +96,10 @@ function matchUnattached(host: HostState, word: string) {
   if (reading?.kind !== 'facts') return [];
   const { containers, containerDetails } = reading.facts;
   const named = knownValue(containers)?.unattached?.filter(({ name }) => name.toLowerCase() === word) ?? [];
-  return named.map(({ name, state }) => {
+  return named.map(({ name, state, mayBeSidecar }) => {
     const isRunning = state === 'running' || state === 'starting';
-    // Only the details tell a sidecar from a container that runs without weave.
-    return { name, isRunning, doubt: isRunning && !containerDetails.known ? containerDetails.because : null };
+    const why = containerDetails.known ? '' : `, since ${containerDetails.because}`;
+    return { name, isRunning, doubt: mayBeSidecar ? `${name} may be a sidecar${why}` : null };
   });
 }
 

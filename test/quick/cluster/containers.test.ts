@@ -48,6 +48,14 @@ describe('a search', () => {
   });
 
   const nameless = hostsWith({ h3: { containers: containersOf([container('x', { dnsNames: null })]) } });
+  const slow = { containerDetails: unknownFact('docker ran out of time') };
+  const exporter = (doubt: { mayBeSidecar?: true }, facts = {}) =>
+    hostsWith({
+      h2: {
+        containers: containersOf([], { unattached: [{ id, name: 'exporter', state: 'running', ...doubt }] }),
+        ...facts,
+      },
+    });
   it.each([
     ['all hosts were searched', hostsWith(), 'db', 'not-found', /^$/],
     [
@@ -74,16 +82,20 @@ describe('a search', () => {
     ],
     [
       'a container may be a sidecar',
-      hostsWith({
-        h2: {
-          containers: containersOf([], { unattached: [{ id, name: 'exporter', state: 'running' }] }),
-          containerDetails: unknownFact('docker ran out of time'),
-        },
-      }),
+      exporter({ mayBeSidecar: true }, slow),
       'exporter',
       'unknown',
-      /on h2 .*ran out of time/,
+      /on h2 .*sidecar, since docker ran out of time/,
     ],
+    [
+      'only its namespace is hidden',
+      exporter({ mayBeSidecar: true }),
+      'exporter',
+      'unknown',
+      /on h2 .*exporter may be a sidecar\.$/,
+    ],
+    ['another container may be a sidecar', exporter({ mayBeSidecar: true }, slow), 'db', 'not-found', /^$/],
+    ['details are missing that it needs not', exporter({}, slow), 'exporter', 'not-found', /^$/],
     [
       'the snapshot is old',
       hostsWith({ h1: { containers: UNREPORTED } }),

@@ -443,6 +443,31 @@ describe('the containers', () => {
     expect(list?.attached).toMatchObject([{ name: 'web', method: 'proxy' }, ...sidecars]);
   });
 
+  it.each<[string, Given, true | undefined]>([
+    ['may be a sidecar if Docker tells no processes', { docker: '*State.Pid*) exit 124 ;;' }, true],
+    ['may be a sidecar if its namespace is hidden', { stubs: { ls: 'exit 2' } }, true],
+    ['is no sidecar, whatever else is unknown', { files: { 'proc/net/udp': '' } }, undefined],
+    [
+      'is no sidecar if it has a network',
+      {
+        docker: '*State.Pid*) exit 124 ;;',
+        running: [`${short('b')} job "sh" Up 1 hour on=bridge`, `${short('c')} c "sh" Up 1 hour on=`],
+      },
+      undefined,
+    ],
+  ])('a container without a link %s', (_, given, mayBeSidecar) => {
+    const { list } = read({
+      running: [`${short('b')} job "sh" Up 1 hour on=`],
+      docker: `*State.Pid*) echo '${id('b')} 896' ;;`,
+      stubs: { ls: 'echo "8 $2"' },
+      ...given,
+    });
+    expect(list?.unattached?.map((one) => [one.name, one.mayBeSidecar])).toContainEqual([
+      'job',
+      mayBeSidecar,
+    ]);
+  });
+
   it.each([
     ['always w=volume', 'always', [short('a')]],
     [' w=bind', 'no', undefined],

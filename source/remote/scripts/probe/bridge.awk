@@ -23,6 +23,7 @@
 #                                                        LINK is `ok` or `FAULT:NAME`
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
 #              other-containers ID...                    they run without weave
+#              possible-sidecar ID                       one of those, whose network namespace could not be read
 #              stopped-containers ID...
 #              reset-proof-containers ID...              for a change: they mount the proxy's /w as a volume
 #              dns-upstream - ADDRESS...                 the servers to which weaveDNS forwards
@@ -163,6 +164,7 @@ function print_running(  at, id) {
       continue
     }
     if (at <= MAX_IDS) others = others " " id
+    if (at <= MAX_IDS && (id in lacks_network) && !(id in namespace_of)) print "= possible-sidecar", id
     print_unattached(id, name_of[id], (id in is_starting) ? "starting" : "running")
     # With an allocated address it has lost its link, unless it has just started and the proxy is about to attach it.
     if (!(id in allocated) || (id in by_proxy && id in is_starting)) continue
