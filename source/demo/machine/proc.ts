@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Clients, findClients } from '../world/clients.ts';
 import { addressNumber } from '../world/containers.ts';
-import { type Container, type Host, runningWeaver } from '../world/host.ts';
+import { type Container, type Host, runningWeaver, SLEEVE_MTU } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
 
 /** Formats an address as `/proc/PID/net/route` does on a little-endian processor. */
@@ -49,6 +49,7 @@ export class ProcFiles {
     this.#set('net/nftables', packetPath.firewalld ? 'firewalld' : '');
     this.writeListeners(host);
     this.#set('net/unix', '');
+    if (host.defaultMtu !== SLEEVE_MTU) this.#files.folder('sys/module/openvswitch');
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(packetPath.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(packetPath.conntrack.max));

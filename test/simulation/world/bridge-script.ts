@@ -5,6 +5,7 @@ import { linkName } from '../../../source/demo/programs/network.ts';
 import type { Container } from '../../../source/demo/world/host.ts';
 import { type Host, runningWeaver } from '../../../source/demo/world/host.ts';
 import { fellBackAt, macOf } from '../../../source/demo/world/transport.ts';
+import { withoutPrefix } from '../../../source/host/address.ts';
 
 const list = (items: readonly string[]): string => items.join() || '-';
 const shortId = ({ id }: { readonly id: string }): string => id.slice(0, 12);
@@ -16,8 +17,27 @@ const firewall = ({ path: { blockingRule: rule, hasWeaveRules } }: Host): string
 
 const digest = (host: Host): string => `${crc32(JSON.stringify([firewall(host), host.path.firewalld]))} 100`;
 
-/** Returns the lines that `probe/bridge.sh` prints, without their `= `. `withDetails`: a change asks. */
-export const bridgeFields = (machine: Machine, withDetails: boolean): readonly string[] => {
+/** Lists every name of this peer in weaveDNS, and the host names of the containers that have one. */
+function nameFields({ containers, path }: Host): readonly string[] {
+  const named = containers.filter(({ dnsNames }) => dnsNames.length > 0);
+  const entries = [
+    ...named.flatMap((one) =>
+      one.dnsNames.map((name) => `${shortId(one)} ${withoutPrefix(one.addresses[0] ?? '0.0.0.0')} ${name}`),
+    ),
+    ...path.foreignNames.map(
+      ({ owner, address, name }) => `${owner.replace(/^([0-9a-f]{12})[0-9a-f]+$/, '$1')} ${address} ${name}`,
+    ),
+  ];
+  return [
+    ...named.map((one) => `host-name ${shortId(one)} ${one.dnsNames[0]}.`),
+    ...entries.map((entry) => `dns-entry ${entry}`),
+    `dns-entries ${entries.length}`,
+  ];
+}
+
+/** Returns the lines that `probe/bridge.sh` prints, without their `= `. `extras`: what a change asks for. */
+export const bridgeFields = (machine: Machine, extras = ''): readonly string[] => {
+  const withDetails = extras.includes('attached');
   const { host } = machine;
   const { bridge, path, containers } = host;
   const weaver = runningWeaver(host);
@@ -51,6 +71,7 @@ export const bridgeFields = (machine: Machine, withDetails: boolean): readonly s
       ? ['macs-known yes', ...attached.map((one) => `container-mac ${one.name} ${macOf(one)}`)]
       : []),
     ...(weaver ? ['weave-dns 172.17.0.1:53 weave.local yes', 'dns-listeners - 010011AC'] : []),
+    ...(answers && extras.includes('names') ? nameFields(host) : []),
     'containers-known yes',
     ...attached.map(describe),
     ...attached.map((one) => `name-servers 172.17.0.1, ${shortId(one)}`),

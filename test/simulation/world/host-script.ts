@@ -177,7 +177,7 @@ export const hostScript = async (
   const isWhole = !questions[0]?.includes('files');
   const wantsApplications = questions[0]?.includes('applications');
   const lines = [
-    ...(isWhole ? bridgeFields(machine, questions[0]?.includes('attached') ?? false) : []),
+    ...(isWhole ? bridgeFields(machine, questions[0]) : []),
     ...debtFields(machine),
     ...(isDeep ? hookFields(machine) : []),
     ...(questions.includes('--ready') ? await readyFields(machine) : []),

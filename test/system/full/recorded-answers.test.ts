@@ -10,7 +10,13 @@ import { runWorkload } from '../../../source/demo/workload.ts';
 import { allFacts } from '../../../source/host/facts/table.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import * as connection from '../../../source/remote/connection.ts';
-import { debtFile, formatOccasion } from '../../../source/remote/hooks.ts';
+import {
+  clearDebtLine,
+  debtFile,
+  formatOccasion,
+  hookLine,
+  payDebtLine,
+} from '../../../source/remote/hooks.ts';
 import { outcomeInJob, outcomeOfPart } from '../../../source/remote/job.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
@@ -147,6 +153,10 @@ const helpers: readonly unknown[] = [
   unitsFile,
   debtFile,
   formatOccasion,
+  hookLine,
+  clearDebtLine,
+  payDebtLine,
+  unit.typedSystemctl,
   typedAction,
   weave.isPeerName,
   weave.isWeaveAddress,

@@ -125,6 +125,7 @@ const changeTour = async (by: 'script' | 'model') => {
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (key === 'parts' && Array.isArray(value)) return value.map(({ step, end }) => [step, end?.code]);
     if (key === 'hooks' && Array.isArray(value)) return value.map(({ digest, ...hook }) => hook);
+    if (key === 'changedAt') return value !== 0;
     if (key === 'rulesDigest') return value !== undefined;
     if (value instanceof Secret) return value.reveal();
     if (value instanceof Map) return Object.fromEntries(value);
@@ -135,6 +136,7 @@ const changeTour = async (by: 'script' | 'model') => {
     ports: true,
     starts: true,
     attached: true,
+    names: true,
     upgrade: true,
     launch: true,
     backups: true,
