@@ -76,15 +76,16 @@ const defects = {
   'weaveDNS denies names': { traffic: replacing(/^lookup ok/, 'lookup wrong'), endsWithRouter: true },
   'address twice': { probe: withField('attached-container 0000000000a1 twin proxy ok ? 10.2.1.5/24 - -') },
   'name server gone': {
-    probe: withField(
-      [
-        'attached-container 0000000000a2 app proxy ok ? 10.2.1.6/24 - -',
-        'name-servers 172.17.0.1, 0000000000a2',
-        'address 3: docker0 inet 172.20.0.1/16 scope global',
-        'dns-listeners - 010014AC',
-        'weave-dns 172.20.0.1:53 weave.local yes',
-      ].join('\n= '),
-    ),
+    probe: (text, machine) =>
+      withField(
+        [
+          'attached-container 0000000000a2 app proxy ok ? 10.2.1.6/24 - -',
+          'name-servers 172.17.0.1, 0000000000a2',
+          'address 3: docker0 inet 172.20.0.1/16 scope global',
+          'dns-listeners - 010014AC',
+          'weave-dns 172.20.0.1:53 weave.local yes',
+        ].join('\n= '),
+      )(text.replaceAll(/^= (?:dns-listeners|weave-dns) .*\n/gm, ''), machine),
   },
   'failed start': {
     probe: withField(
