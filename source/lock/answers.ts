@@ -64,11 +64,11 @@ export type LeaseLine =
 /**
  * The answers to a compare-and-swap of the record. All but `swapped` are refusals: the record `differs` from the
  * expected one, we have `no-lease`, an earlier holder's command is `running`, or the file is `guarded` by another
- * writer. Incomplete input also gives `guarded`.
+ * writer. Incomplete input of a removal also gives `guarded`.
  */
 const SWAP_WORDS = ['swapped', 'differs', 'no-lease', 'running', 'guarded'] as const;
 
-/** Result of a swap or a removal. `maybe`: the connection broke; it may have happened, or may still happen. */
+/** Result of a swap or a removal. `maybe`: no answer came; it may have happened, or may still happen. */
 export type SwapResult =
   | { readonly kind: (typeof SWAP_WORDS)[number] | 'unsent' | 'maybe' }
   | { readonly kind: 'cannot'; readonly why: string };
@@ -162,6 +162,21 @@ const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>
   return { ...read, why, sum: read.isNewer ? null : sum, age };
 };
 
+const swapResultOf = (answer: string): SwapResult => {
+  const kind = SWAP_WORDS.find((word) => word === answer);
+  return kind ? { kind } : { kind: 'cannot', why: reasonFor(answer) };
+};
+
+const WRITE_ANSWER = new RegExp(`${LEASE_WORD} wrote (\\d+) ?([a-z-]*)`);
+
+/** Parses the answer of a lease channel to the `swapRequest` with `number`; null for any other line. */
+export const parseWriteAnswer = (line: string): { number: number; result: SwapResult } | null => {
+  const [, number, answer] = WRITE_ANSWER.exec(line) ?? [];
+  if (number === undefined) return null;
+  // A write that was killed may have swapped without saying so.
+  return { number: Number(number), result: answer ? swapResultOf(answer) : { kind: 'maybe' } };
+};
+
 /** Parses a line of a lease channel, such as `weave-console-lease beat 7`; null for any other, such as a banner. */
 export const parseLeaseLine = (line: string): LeaseLine | null => {
   // A login shell may have printed something without a newline.
@@ -183,13 +198,12 @@ export const parseLeaseLine = (line: string): LeaseLine | null => {
   }
 };
 
-/** Parses the output of `swapRecord` and `removeRecord`. */
+/** Parses the output of `removeRecord`. */
 export const parseSwapResult = (outcome: Outcome): SwapResult => {
   if (outcome.kind === 'unsent') return { kind: 'unsent' };
   const lines = [...outcome.stdout.matchAll(new RegExp(`${RECORD_WORD} ([a-z-]+)\\n`, 'g'))];
   const answer = lines.at(-1)?.[1];
-  const kind = SWAP_WORDS.find((word) => word === answer);
-  if (answer !== undefined) return kind ? { kind } : { kind: 'cannot', why: reasonFor(answer) };
+  if (answer !== undefined) return swapResultOf(answer);
   // A script that was cut off may have swapped without saying so. Codes from 128 up mean that a signal killed it.
   const hasEnded = outcome.kind === 'exited' && outcome.code < 128;
   return hasEnded ? { kind: 'cannot', why: whyNoAnswer(outcome) } : { kind: 'maybe' };

@@ -7,7 +7,7 @@ import type { DecisionOptions, LockDecision, PeerLocks } from './votes.ts';
 
 // This file has the types of the state machine that
 // takes and holds the lock, and its elementary updates. Each lease has its own channel to a script on the peer, which
-// answers the numbered heartbeats (`beat`).
+// answers the numbered heartbeats (`beat`) and writes the record.
 
 /** The timeouts and intervals of the lock. */
 export type LockTiming = {
@@ -172,6 +172,7 @@ export type LockEffect =
   | {
       readonly kind: 'write';
       readonly peer: HostAddress;
+      readonly channel: number;
       readonly revision: number;
       readonly expected: ExpectedRecord;
       readonly record: LockRecord;
@@ -271,12 +272,14 @@ export const openLease = (state: LockState, peer: HostAddress, now: Millis): Loc
   return [{ ...after, channels: channel }, [{ kind: 'open', peer, channel, token: ownLeaseToken(state) }]];
 };
 
-/** Starts to write our record to a peer, by a compare-and-swap against `expected`. */
+/** Starts to write our record through our live lease on a peer, by a compare-and-swap against `expected`. */
 export const writeRecord = (state: LockState, peer: HostAddress, expected: ExpectedRecord): LockUpdate => {
   const { record, revision } = state;
+  const lease = state.voters.get(peer)?.lease;
+  if (lease?.kind !== 'live') return [state, []];
   return [
     withVoter(state, peer, { writingRevision: revision }),
-    [{ kind: 'write', peer, revision, expected, record }],
+    [{ kind: 'write', peer, channel: lease.channel, revision, expected, record }],
   ];
 };
 

@@ -33,6 +33,7 @@ import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: '
 import libLockIsLease from './scripts/lib/lock-is-lease.sh' with { type: 'text' };
 import libLockRecord from './scripts/lib/lock-record.sh' with { type: 'text' };
 import libLockRetry from './scripts/lib/lock-retry.sh' with { type: 'text' };
+import libLockSwap from './scripts/lib/lock-swap.sh' with { type: 'text' };
 import libModules from './scripts/lib/modules.sh' with { type: 'text' };
 import libPath from './scripts/lib/path.sh' with { type: 'text' };
 import libProgramFailed from './scripts/lib/program-failed.sh' with { type: 'text' };
@@ -59,7 +60,6 @@ import lockLeaseLaunch from './scripts/lock/lease-launch.sh' with { type: 'text'
 import lockRead from './scripts/lock/read.sh' with { type: 'text' };
 import lockReadNotice from './scripts/lock/read-notice.sh' with { type: 'text' };
 import lockRelease from './scripts/lock/release.sh' with { type: 'text' };
-import lockSwap from './scripts/lock/swap.sh' with { type: 'text' };
 import probeApplicationsAwk from './scripts/probe/applications.awk' with { type: 'text' };
 import probeApplications from './scripts/probe/applications.sh' with { type: 'text' };
 import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
@@ -150,6 +150,7 @@ const includes = {
   'lib/lock-is-lease.sh': libLockIsLease,
   'lib/lock-record.sh': libLockRecord,
   'lib/lock-retry.sh': libLockRetry,
+  'lib/lock-swap.sh': libLockSwap,
   'lib/modules.sh': libModules,
   'lib/path.sh': libPath,
   'lib/program-failed.sh': libProgramFailed,
@@ -236,7 +237,6 @@ export const scripts = {
   lockReadNotice: assemble(lockReadNotice),
   lockKeepList: assemble(lockKeepList),
   lockRelease: assemble(lockRelease),
-  lockSwap: assemble(lockSwap),
   probeExtended: assemble(probeExtended),
   probe: assemble(probe),
   report: assemble(report),

@@ -94,7 +94,7 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `restore` switches a change of settings to its rollback, and `give-up` ends an upgrade where it is.
  * - `crash`, `freeze`, `suspend`: a console is killed, it gets SIGSTOP, or its laptop sleeps.
  * - `cut`, `mute`: the SSH connections of a console are reset, or fall silent.
- * - `slow`, `stall`: packets to a host take up to 3 s, or commands wait there before they start.
+ * - `slow`, `stall`: packets to a host take up to 3 s, or commands and writes of the lock record wait there before they start.
  * - `split`, `reboot`, `die`: hosts are cut off from the others, lose power for a while, or lose it for good.
  * - `come-back`: a dead host is powered on after all, or a config manager starts weave on one that was removed.
  * - `kill`, `hang`: weave gets SIGKILL or SIGSTOP.

@@ -74,7 +74,7 @@ export type Claim = { readonly token: string; readonly prefix: string };
 export const LEASE_WORD = 'weave-console-lease';
 /** The word that marks the first and last line from the script that reads the lock. */
 export const LOCK_WORD = 'weave-console-lock';
-/** The word that marks the result of a script that replaces or removes the lock record. */
+/** The word that marks the result of the script that removes the lock record. */
 export const RECORD_WORD = 'weave-console-record';
 /** The word that marks the notice of a running change, which any user of the host may read. */
 export const NOTICE_WORD = 'weave-console-notice';

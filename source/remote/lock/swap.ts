@@ -1,6 +1,7 @@
+import type { Secret } from '../../base/text/secret.ts';
 import { type Command, changes } from '../command.ts';
 import { scripts } from '../scripts.ts';
-import { inputLines, type LockFolders, leasePaths } from './files.ts';
+import { inputLines, type LockFolders } from './files.ts';
 
 /** What the lock record must be for a compare-and-swap: absent, our own, or one with this checksum. */
 export type ExpectedRecord =
@@ -14,21 +15,21 @@ const expectedValue = (expected: ExpectedRecord): string => {
 };
 
 type Removal = { readonly expected: ExpectedRecord; readonly note: string };
-type Swap = Removal & { readonly token: string; readonly record: string };
+/** A write of the lock record. `note` is a line for `lock.log`, or empty. */
+export type Swap = Removal & { readonly record: string };
 
 /**
- * Builds the command that replaces the lock record, if it is the expected one and our lease is alive. `note` is a line
- * for `lock.log`. The command prints `swapped`, or why nothing was changed: see `scripts/lib/lock-record.sh`.
+ * Builds the input that makes a running `leaseCommand` replace the lock record, if it is the expected one and the lease
+ * is alive. The answer has this `number`, and `swapped` or why nothing was changed: see `scripts/lib/lock-record.sh`.
  */
-export const swapRecord = ({ runtimeDir, stateDir }: LockFolders, swap: Swap): Command<'changes'> => {
-  const args = [leasePaths(runtimeDir).folder, stateDir, swap.expected.kind];
-  const input = inputLines(swap.token, expectedValue(swap.expected), swap.note, swap.record);
-  return changes('lock-record', scripts.lockSwap, args, 20_000, { input });
+export const swapRequest = (number: number, { expected, note, record }: Swap): Secret => {
+  const bytes = new TextEncoder().encode(record).length;
+  return inputLines(`write ${number} ${expected.kind} ${bytes}`, expectedValue(expected), note, record);
 };
 
 /**
  * Builds the command that removes the lock record if it is the expected one. The command prints the same words as
- * `swapRecord`, and `differs` if there is no record.
+ * `swapRequest` gets, and `differs` if there is no record.
  */
 export const removeRecord = ({ stateDir }: LockFolders, { expected, note }: Removal): Command<'changes'> =>
   changes('lock-release', scripts.lockRelease, [stateDir, expected.kind], 20_000, {

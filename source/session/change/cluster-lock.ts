@@ -6,6 +6,7 @@ import { reviseIdentities } from '../../cluster/identity/identities.ts';
 import { sightingsOf } from '../../cluster/identity/sightings.ts';
 import { addressInCluster } from '../../cluster/members/cluster-address.ts';
 import { lockMembers } from '../../cluster/members/queries.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
@@ -60,8 +61,10 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
   const lockClient = parts.lockClient({
     get: (id) => {
       const peer = findHostConfig(session, id);
+      if (peer === null) return undefined;
+      const limitFactor = () => waitFactor(session.snapshot().view);
       // A host's config includes the folders of its lock files.
-      return peer === null ? undefined : { read: parts.read(id), change: parts.change(id), folders: peer };
+      return { read: parts.read(id), change: parts.change(id), folders: peer, limitFactor };
     },
   });
   const members = () => lockMembers(session.snapshot().view);

@@ -13,10 +13,10 @@ import {
   whyCannotSend,
 } from '../../lock/report.ts';
 import type { LockEvent, LockOptions, LockResult } from '../../lock/state.ts';
-import type { LiveChannel } from '../../ports.ts';
 import type { Command } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
 import { createEmitter, waitUntil } from '../emitter.ts';
+import type { LeaseChannel } from './lease-channel.ts';
 import { type LockPorts, type NoteFormatter, runLockEffect } from './lock-effects.ts';
 
 // Runs the lock's pure state machine (`lockTransition`) with real timers and connections. Before each command, a change
@@ -84,7 +84,7 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
  */
 export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock): NewLock => {
   const now = suspendAwareClock(clock);
-  const channels = new Map<number, LiveChannel>();
+  const channels = new Map<number, LeaseChannel>();
   const reports = createEmitter<LockReport>();
   const transitions = createEmitter();
   let state = initialState(options);
@@ -98,7 +98,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     if (state.phase.kind === 'over') return;
     const [after, effects] = lockTransition(state, event, now());
     state = after;
-    for (const effect of effects) runLockEffect(effect, state, channels, ports, dispatch, formatNote);
+    for (const effect of effects) runLockEffect(effect, state, channels, ports, clock, dispatch, formatNote);
     if (after.phase.kind === 'over') cancelTick();
     const report = buildLockReport(state, now());
     const isNews = report.kind !== lastKind && ['held', 'suspended', 'over'].includes(report.kind);

@@ -1,32 +1,31 @@
 import { MAX_LOCK_BYTES } from '../../base/limits.ts';
+import type { Clock, Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import {
-  type PeerLock,
-  parseLeaseLine,
-  parsePeerLock,
-  parseSwapResult,
-  type SwapResult,
-  whyNoAnswer,
-} from '../../lock/answers.ts';
+import { type PeerLock, parsePeerLock, parseSwapResult, whyNoAnswer } from '../../lock/answers.ts';
 import type { LockNote } from '../../lock/note.ts';
 import { type LockRecord, leaseToken, recordPrefix, serializeRecord } from '../../lock/record.ts';
 import type { LockEffect, LockEvent, LockState } from '../../lock/state.ts';
-import type { ChangingShell, LiveChannel, RemoteShell } from '../../ports.ts';
-import type { Command } from '../../remote/command.ts';
+import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import type { LockFolders } from '../../remote/lock/files.ts';
 import { leaseCommand } from '../../remote/lock/lease.ts';
 import { readLockCommand } from '../../remote/lock/read.ts';
-import { removeRecord, swapRecord } from '../../remote/lock/swap.ts';
+import { removeRecord } from '../../remote/lock/swap.ts';
+import { type LeaseChannel, openLeaseChannel } from './lease-channel.ts';
 
 // On each peer the cluster's lock has two parts. The lease is held by a script that runs as long as heartbeats (`beat`)
-// arrive on its channel. The record is a file that describes the change, and is written by compare-and-swap.
+// arrive on its channel. The record is a file that describes the change. That script writes it, by compare-and-swap.
+
+/** How long a quick peer may take to write the record. */
+const WRITE_TIMEOUT: Millis = 20_000;
 
 /** The access to one peer that locking needs: a shell to read, a shell to change, and the folders of its lock files. */
 export type LockPeerPorts = {
   readonly read: RemoteShell;
   readonly change: ChangingShell;
   readonly folders: LockFolders;
+  /** How many times the usual time limits the peer needs now. Default: 1. */
+  readonly limitFactor?: () => number;
 };
 
 /** Looks up the `LockPeerPorts` of a peer by its address. A peer that isn't in the config has none. */
@@ -60,8 +59,9 @@ export type NoteFormatter = (did: LockNote['did'], record: LockRecord) => string
 export const runLockEffect = (
   effect: LockEffect,
   { options, record }: LockState,
-  channels: Map<number, LiveChannel>,
+  channels: Map<number, LeaseChannel>,
   ports: LockPorts,
+  clock: Clock,
   dispatch: (event: LockEvent) => void,
   formatLogNote: NoteFormatter,
 ): void => {
@@ -73,10 +73,6 @@ export const runLockEffect = (
     return;
   }
   const purpose = { kind: record.procedure, change: record.id, step: record.step?.id };
-  const swap = (command: Command<'changes'>, event: (result: SwapResult) => LockEvent): void =>
-    void peerPorts.change
-      .change({ ...command, purpose })
-      .then((outcome) => dispatch(event(parseSwapResult(outcome))));
   switch (effect.kind) {
     case 'ask':
       void readPeerLock(peerPorts, leaseToken(record)).then((peerLock) =>
@@ -85,15 +81,14 @@ export const runLockEffect = (
       return;
     case 'open': {
       const { channel, token } = effect;
-      const command = leaseCommand(peerPorts.folders.runtimeDir, {
+      const command = leaseCommand(peerPorts.folders, {
         ...options.timing,
         token,
         notice: `${record.procedure} ${record.startedAt}`,
       });
-      const live = peerPorts.change.open({ ...command, purpose }, (raw) => {
-        const line = parseLeaseLine(raw);
-        if (line !== null) dispatch({ kind: 'line', peer, channel, line });
-      });
+      const live = openLeaseChannel(peerPorts.change, { ...command, purpose }, clock, (line) =>
+        dispatch({ kind: 'line', peer, channel, line }),
+      );
       channels.set(channel, live);
       void live.ended.then((outcome) => {
         channels.delete(channel);
@@ -102,30 +97,35 @@ export const runLockEffect = (
       return;
     }
     case 'beat':
-      channels.get(effect.channel)?.write(`${effect.beat}\n`);
+      channels.get(effect.channel)?.beat(effect.beat);
       return;
     case 'close':
-      channels.get(effect.channel)?.end();
+      channels.get(effect.channel)?.close();
       return;
     case 'write': {
-      const { revision, expected } = effect;
+      const { channel, revision, expected } = effect;
       // `expected` is what the swap must find on the peer. After our first write, that is our `own` record.
       const isFirstWrite = expected.kind !== 'own';
       const action = options.takeover === null ? 'taken' : 'taken over';
-      const write = swapRecord(peerPorts.folders, {
-        token: leaseToken(effect.record),
+      const write = {
         expected,
         record: serializeRecord(effect.record),
         // Only the first write adds a line to the audit log.
         note: isFirstWrite ? formatLogNote(action, effect.record) : '',
-      });
-      swap(write, (result) => ({ kind: 'wrote', peer, revision, result }));
+      };
+      const written = channels.get(channel)?.swap(write, WRITE_TIMEOUT * (peerPorts.limitFactor?.() ?? 1));
+      void (written ?? Promise.resolve({ kind: 'unsent' } as const)).then((result) =>
+        dispatch({ kind: 'wrote', peer, revision, result }),
+      );
       return;
     }
     case 'remove': {
       const expected = { kind: 'own', prefix: recordPrefix(record) } as const;
       const removal = removeRecord(peerPorts.folders, { expected, note: formatLogNote('released', record) });
-      swap(removal, (result) => ({ kind: 'removed', peer, result }));
+      // A command of its own, since a record must also go from a peer whose lease has ended.
+      void peerPorts.change
+        .change({ ...removal, purpose })
+        .then((outcome) => dispatch({ kind: 'removed', peer, result: parseSwapResult(outcome) }));
     }
   }
 };

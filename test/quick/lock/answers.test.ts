@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { ConnectionProblem } from '../../../source/host/connection-problem.ts';
-import { parseLeaseLine, parsePeerLock, parseSwapResult } from '../../../source/lock/answers.ts';
+import {
+  parseLeaseLine,
+  parsePeerLock,
+  parseSwapResult,
+  parseWriteAnswer,
+} from '../../../source/lock/answers.ts';
 import { serializeRecord } from '../../../source/lock/record.ts';
 import type { Outcome } from '../../../source/remote/command.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
@@ -103,6 +108,16 @@ it.each([
   ['weave-console-lease no-bash', { kind: 'cannot', why: expect.stringContaining('no bash') }],
   ['weave-console-lease \x1b[31mhello', { kind: 'cannot', why: 'it said hello' }],
 ])('reads a line of a lease: %j', (line, read) => expect(parseLeaseLine(line)).toEqual(read));
+
+it.each([
+  ['weave-console-lease wrote 3 swapped', { number: 3, result: { kind: 'swapped' } }],
+  ['weave-console-lease wrote 12 no-lease\r', { number: 12, result: { kind: 'no-lease' } }],
+  [
+    'weave-console-lease wrote 3 failed',
+    { result: { kind: 'cannot', why: expect.stringContaining('disk full') } },
+  ],
+  ['weave-console-lease wrote 3 ', { number: 3, result: { kind: 'maybe' } }],
+])('reads the answer to a write: %j', (line, read) => expect(parseWriteAnswer(line)).toMatchObject(read));
 
 it.each<[Outcome, object]>([
   [exited('no newline: weave-console-record swapped\n'), { kind: 'swapped' }],

@@ -5,11 +5,11 @@ import { fence, fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { leasePaths } from '../../../source/remote/lock/files.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../../source/remote/lock/read.ts';
-import { removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
+import { removeRecord, swapRequest } from '../../../source/remote/lock/swap.ts';
 
 // test/system/host-scripts/lock-scripts.test.ts runs the scripts.
 const folders = { runtimeDir: '/run/weave-console', stateDir: "it's $(reboot)" };
-const [token, prefix, note, record] = ['TOKEN', 'PREFIX', 'NOTE', 'RECORD'];
+const [token, prefix, note] = ['TOKEN', 'PREFIX', 'NOTE'];
 const inner: Command<'changes'> = {
   name: 'weave-reset',
   script: `"$1" reset; echo it's done`,
@@ -22,19 +22,14 @@ const inner: Command<'changes'> = {
 
 it.each<[Command, args: string, input: string]>([
   [
-    leaseCommand('/run/w', { token, leaseTimeout: 9_400 }),
-    'lock-lease /run/w 10 /run/w/weave-console.lock',
+    leaseCommand({ runtimeDir: '/run/w', stateDir: '/var/w' }, { token, leaseTimeout: 9_400 }),
+    'lock-lease /run/w /var/w 10 /run/w/weave-console.lock',
     'TOKEN\n',
   ],
   [
     readLockCommand(folders, token),
     `lock-look /run/weave-console 'it'\\''s $(reboot)' /run/lock/weave-console.lock /run/weave-console/weave-console.lock`,
     'TOKEN\n',
-  ],
-  [
-    swapRecord(folders, { token, expected: { kind: 'own', prefix }, record, note }),
-    `lock-record /run/weave-console 'it'\\''s $(reboot)' own`,
-    'TOKEN\nPREFIX\nNOTE\nRECORD\n',
   ],
   [
     removeRecord(folders, { expected: { kind: 'exact', sum: '12 34' }, note }),
@@ -52,14 +47,19 @@ it.each<[Command, args: string, input: string]>([
     const line = commandLine(command, { sudo: true });
     expect(line).toMatch(/^sudo -n sh -c '/);
     expect(line.endsWith(`' ${args}`)).toBe(true);
-    expect(line).not.toMatch(/TOKEN|PREFIX|NOTE|RECORD/);
+    expect(line).not.toMatch(/TOKEN|PREFIX|NOTE/);
     expect(revealInput(command)).toBe(input);
   },
 );
 
+it('asks for a write with its number, and the length of the record in bytes', () => {
+  const request = swapRequest(7, { expected: { kind: 'own', prefix }, record: 'é😀', note });
+  expect(request.reveal()).toBe('write 7 own 6\nPREFIX\nNOTE\né😀\n');
+});
+
 it('never writes a record of two lines', () => {
   const expected = { kind: 'absent' } as const;
-  expect(() => swapRecord(folders, { token, expected, record: 'a\nb', note })).toThrow(RangeError);
+  expect(() => swapRequest(1, { expected, record: 'a\nb', note })).toThrow(RangeError);
 });
 
 it.each<[code: number, stdout: string, why: ReturnType<typeof fenceRefusal>]>([

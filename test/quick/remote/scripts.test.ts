@@ -73,7 +73,7 @@ describe('TypeScript and the scripts agree', () => {
     ['stamps', `${STAMPS_WORD} %s`],
     ['lockRead', `emit ${LOCK_WORD} 1`],
     ['lockRead', `emit ${LOCK_WORD} end`],
-    ['lockSwap', `echo "${RECORD_WORD} $1"`],
+    ['lockRelease', `echo "${RECORD_WORD} $1"`],
     ['weaveReset', `refuse ${EXIT_WOULD_RESTART} unit-restarts`],
     ['weaveWipe', `refuse ${EXIT_WEAVE_MAY_RUN} weave-runs`],
     ['weaveRmpeer', `case $code in ${rmpeerNotRunCodes.join(' | ')}) exit 1`],
@@ -85,8 +85,8 @@ describe('TypeScript and the scripts agree', () => {
     ['imagesSend', `echo ${BYTES_FOLLOW} `],
   ])('%s has %j', (name, text) => expect(scripts[name]).toContain(text));
 
-  const { lockFence, lockLeaseLaunch, lockRead, lockRelease, lockSwap } = scripts;
-  const lock = lockLeaseLaunch + lockRead + lockRelease + lockSwap;
+  const { lockFence, lockLeaseLaunch, lockRead, lockRelease } = scripts;
+  const lock = lockLeaseLaunch + lockRead + lockRelease;
   const unknownField = /(?:emit_unknown|["']!) \S+ ([\w-]+)|why="?(cannot|foreign-\w+)/g;
   /** The answers of the lock that are no error. */
   const lockResults = ['swapped', 'differs', 'no-lease', 'running', 'guarded', 'held', 'over'];

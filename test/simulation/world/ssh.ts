@@ -10,6 +10,7 @@ import type {
 } from '../../../source/ports.ts';
 import { type Command, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import { LEASE_WORD } from '../../../source/remote/lock/files.ts';
+import { isWriteRequest, RECORD_WRITE } from '../../support/lock/lock-peer.ts';
 import { Connection, type Route } from './connection.ts';
 import type { Watcher } from './job-script.ts';
 import type { Process } from './process.ts';
@@ -163,7 +164,8 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
   }
 
   #openLease(command: Command, onLine: (line: string) => void): LiveChannel {
-    const { lock, machine } = this.#route.host;
+    const { lock, machine, stall } = this.#route.host;
+    const token = revealInput(command).trimEnd();
     const { world } = machine;
     const channel = { write: (_: string) => {}, end: () => {} };
     const ended = this.#request(null, (connection, answer) => {
@@ -179,14 +181,30 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
         if (line !== null) say(line);
         if (lock.lease?.channel !== channel) return end();
         cancel();
-        cancel = world.after(Number(command.args[1]) * 1000, end);
+        cancel = world.after(Number(command.args[2]) * 1000, end);
       };
-      channel.write = (beat) => connection.toHost(() => reply(lock.beat(channel, Number(beat), world.now)));
+      const startWrite = (request: string) => {
+        connection.toHost(() => {
+          if (lock.lease?.channel !== channel) return;
+          reply(null);
+          // A stalled write holds up no heartbeat, and may outlive the lease.
+          stall.pass(() => {
+            if (!connection.hasHost) return;
+            say(lock.write(token, request));
+            writeTap.ran(result(0));
+          });
+        });
+        const writeTap = this.#tap({ ...command, name: RECORD_WRITE });
+      };
+      channel.write = (text) =>
+        isWriteRequest(text)
+          ? startWrite(text)
+          : connection.toHost(() => reply(lock.beat(channel, Number(text), world.now)));
       channel.end = () => connection.toHost(end);
       const tap = this.#tap(command);
       connection.toHost(() => {
         connection.onHostEnd.add(end);
-        reply(lock.open(revealInput(command).trimEnd(), channel, world.now));
+        reply(lock.open(token, channel, world.now));
         tap.ran(result(0));
       });
     });

@@ -4,6 +4,17 @@ import type { ExpectedRecord } from '../../../source/remote/lock/swap.ts';
 
 export type HeldLease = { readonly token: string; readonly channel: object };
 
+const expected = (kind = '', value = ''): ExpectedRecord => {
+  if (kind === 'own') return { kind, prefix: value };
+  return kind === 'exact' ? { kind, sum: value } : { kind: 'absent' };
+};
+
+/** The name by which tests and schedules know a write of the record, which is no command. */
+export const RECORD_WRITE = 'lock-record';
+
+/** Whether this input of a lease channel asks for a write, and is no heartbeat. */
+export const isWriteRequest = (text: string): boolean => text.startsWith('write ');
+
 /** The lock of one peer in memory. Prints exactly what the remote scripts print; lock-scripts.test.ts runs the real ones. */
 export class LockPeer {
   lease: HeldLease | null = null;
@@ -16,18 +27,9 @@ export class LockPeer {
   answer(command: Command, now: number): string {
     const { name, args } = command;
     const lines = revealInput(command).split('\n');
-    const expected = (kind = '', value = ''): ExpectedRecord => {
-      if (kind === 'own') return { kind, prefix: value };
-      return kind === 'exact' ? { kind, sum: value } : { kind: 'absent' };
-    };
     switch (name) {
       case 'lock-look':
         return this.look(now, lines[0]);
-      case 'lock-record': {
-        const [, , kind] = args;
-        const [token = '', value, note = '', record = ''] = lines;
-        return this.swap({ token, expected: expected(kind, value), record, note });
-      }
       case 'lock-release':
         return this.remove(expected(args[1], lines[0]), lines[1] ?? '');
       default:
@@ -95,6 +97,14 @@ export class LockPeer {
     if (this.lease?.channel !== channel || this.file === null) return null;
     this.file = { ...this.file, beat: String(beat), at: now };
     return `${LEASE_WORD} beat ${beat}`;
+  }
+
+  /** The answer to a `swapRequest` that the lease script with this token has read. */
+  write(token: string, request: string): string {
+    const [head = '', value, note = '', record = ''] = request.split('\n');
+    const [, number, kind] = head.split(' ');
+    const said = this.swap({ token, expected: expected(kind, value), record, note });
+    return said.replace(RECORD_WORD, `${LEASE_WORD} wrote ${number}`).trimEnd();
   }
 
   /** The channel was closed. */

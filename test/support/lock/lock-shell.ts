@@ -2,7 +2,7 @@ import type { Clock } from '../../../source/base/time.ts';
 import type { LiveChannel } from '../../../source/ports.ts';
 import { type Command, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import type { LockPeerPorts } from '../../../source/session/lock/lock-effects.ts';
-import { LockPeer } from './lock-peer.ts';
+import { isWriteRequest, LockPeer, RECORD_WRITE } from './lock-peer.ts';
 
 const CUT = { kind: 'closed', text: 'the link was cut', layer: 'ssh' } as const;
 
@@ -12,6 +12,8 @@ export class LockShell {
   up = true;
   readonly ran: string[] = [];
   onRun: (name: string) => void = () => {};
+  /** While it is set, writes of the record wait in it, as on a slow disk. */
+  stalled: (() => void)[] | null = null;
   readonly ports: LockPeerPorts;
   private readonly clock: Clock;
   private readonly open = new Set<(outcome: Outcome) => void>();
@@ -55,6 +57,7 @@ export class LockShell {
     const { name } = command;
     if (name !== 'lock-lease') throw new Error(`nobody expected to open ${name}`);
     const channel = {};
+    const token = revealInput(command).trimEnd();
     let finish = (_: Outcome): void => {};
     const ended = new Promise<Outcome>((resolve) => {
       finish = (outcome) => {
@@ -68,16 +71,22 @@ export class LockShell {
       this.ran.push(name);
       this.onRun(name);
       this.open.add(finish);
-      const said = this.peer.open(revealInput(command).trimEnd(), channel, this.clock.now());
+      const said = this.peer.open(token, channel, this.clock.now());
       onLine('Welcome to this host');
       onLine(said);
       if (!said.endsWith(' held')) finish({ kind: 'exited', code: 75, stdout: '', stderr: '', took: 1 });
     }
     return {
       write: (text) => {
+        if (isWriteRequest(text)) {
+          if (!this.up || this.peer.lease?.channel !== channel) return;
+          this.ran.push(RECORD_WRITE);
+          this.onRun(RECORD_WRITE);
+          const write = () => onLine(this.peer.write(token, text));
+          return this.stalled ? void this.stalled.push(write) : write();
+        }
         const said = this.up ? this.peer.beat(channel, Number(text), this.clock.now()) : null;
         if (said !== null) onLine(said);
-        return said !== null;
       },
       end: () => finish({ kind: 'exited', code: 0, stdout: '', stderr: '', took: 1 }),
       ended,

@@ -15,7 +15,7 @@ import { readHistoryCommand } from '../../../source/remote/history.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../../source/remote/lock/read.ts';
-import { removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
+import { removeRecord, swapRequest } from '../../../source/remote/lock/swap.ts';
 import { readHostCommand, readLogCommand } from '../../../source/remote/read-host.ts';
 import { reportCommand } from '../../../source/remote/report.ts';
 import { unitTakeOver } from '../../../source/remote/take-over.ts';
@@ -131,17 +131,15 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
 
   const claim = { token: 'token', prefix: '{' };
   const fenced = fence(unit.unitStart(a), a, claim);
-  const lease = send(hosts, a, leaseCommand(a.runtimeDir, { ...claim, leaseTimeout: 60_000 }));
+  const lease = send(hosts, a, leaseCommand(a, { ...claim, leaseTimeout: 60_000 }));
   await lease.firstOutput;
-  await ask(
-    'locked',
-    a,
-    swapRecord(a, { ...claim, expected: { kind: 'absent' }, record: '{}', note: '' }),
-    readLockCommand(a),
-    fenced,
-  );
+  const request = swapRequest(1, { expected: { kind: 'absent' }, record: '{}', note: '' });
+  await lease.say(request.reveal(), 'swapped');
+  await ask('locked', a, readLockCommand(a), fenced);
   await ask('locked', a, removeRecord(a, { expected: { kind: 'own', ...claim }, note: '' }));
-  answers['locked: lock-lease'] = await lease.end();
+  const leased = await lease.end();
+  // The recordings have no answer to the write, only the record that it leaves.
+  answers['locked: lock-lease'] = { ...leased, stdout: leased.stdout.replace(/.* wrote .*\n/, '') };
   await ask('not locked', a, readLockCommand(a), fenced);
 
   const endpoint = (peer: HostConfig) => trafficEndpointCommand(peer, 0);

@@ -3,11 +3,12 @@ import type { ConnectionProblem } from '../../../source/host/connection-problem.
 import type { LiveChannel } from '../../../source/ports.ts';
 import { type Command, commandLine, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import type { LockPeerPorts } from '../../../source/session/lock/lock-effects.ts';
+import { isWriteRequest } from '../lock/lock-peer.ts';
 
 /** A link to one "peer": a folder of this machine. Commands run by a real `sh`, each in a process group of its own. */
 export class LocalLink {
   up = true;
-  /** Called when a command was started, to break the link in the middle of it. */
+  /** Called when a command was started, or a write of the lock record, to break the link in the middle of it. */
   onStart: (child: ChildProcess) => void = () => {};
   readonly ports: LockPeerPorts;
   private readonly running = new Set<ChildProcess>();
@@ -103,7 +104,10 @@ export class LocalLink {
     });
     child.stdin?.write(revealInput(command));
     return {
-      write: (text) => child.stdin?.write(text) ?? false,
+      write: (text) => {
+        child.stdin?.write(text);
+        if (isWriteRequest(text)) this.onStart(child);
+      },
       end: () => void child.stdin?.end(),
       ended: this.finished(child, said),
     };

@@ -13,8 +13,9 @@ import type { HostConfig } from '../../../source/host/inventory.ts';
 import { ProbeFields } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { downloadUrl } from '../../../source/host/release.ts';
+import type { LiveChannel } from '../../../source/ports.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
-import { type Command, revealInput } from '../../../source/remote/command.ts';
+import type { Command } from '../../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
 import {
   afterStartCommand,
@@ -26,7 +27,7 @@ import { JOB_NAME, jobCommand } from '../../../source/remote/job.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../../source/remote/lock/read.ts';
-import { type ExpectedRecord, removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
+import { type ExpectedRecord, removeRecord, swapRequest } from '../../../source/remote/lock/swap.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { keepingUnits, restoreApplications } from '../../../source/remote/restore.ts';
 import { reviveContainers } from '../../../source/remote/revive.ts';
@@ -84,13 +85,28 @@ const openSite = async (by: 'script' | 'model') => {
   model.lock.log.push(...(model.machine.files.read(`${hostPaths.stateDir}/lock.log`)?.match(/.+/g) ?? []));
   const run = async (command: Command) =>
     (await (by === 'model' ? model.run(command) : shell.change({ ...command, effect: 'changes' }))) as Result;
-  const lease = (token: string) =>
+  let live: LiveChannel | undefined;
+  let onLine = (_: string) => {};
+  const nextLine = (send: () => void) =>
     new Promise<string>((resolve) => {
-      const command = leaseCommand(peer.runtimeDir, { token, leaseTimeout: 600_000 });
-      if (by === 'script') shell.open(command, resolve);
-      else resolve(model.lock.open(revealInput(command).trim(), {}, 0));
+      onLine = resolve;
+      send();
     });
-  return { testbed: demo.testbed, peer, machine: model.machine, run, lease };
+  const lease = async (token: string) => {
+    if (by === 'model') return model.lock.open(token, {}, 0);
+    return nextLine(() => {
+      const channel = shell.open(leaseCommand(peer, { token, leaseTimeout: 600_000 }), (line) =>
+        onLine(line),
+      );
+      live ??= channel;
+    });
+  };
+  /** Writes through the first lease. */
+  const write = async (request: string) =>
+    by === 'model'
+      ? model.lock.write(model.lock.lease?.token ?? '', request)
+      : nextLine(() => live?.write(request));
+  return { testbed: demo.testbed, peer, machine: model.machine, run, lease, write };
 };
 
 const upgradeTour = (peer: HostConfig): readonly Command[] => {
@@ -246,31 +262,30 @@ const changeTour = async (by: 'script' | 'model') => {
 };
 
 const lockTour = async (by: 'script' | 'model') => {
-  const { peer, run, lease } = await openSite(by);
+  const { peer, run, lease, write } = await openSite(by);
   const seen: string[] = [];
   const step = async (command: Command) => {
     const { stdout } = await run(command);
     seen.push(stdout.replace(/^(clock|sum|\w+-age) .*/gm, '$1').replace(/^file .*\n/m, ''));
     return stdout;
   };
-  const swap = (token: string, expected: ExpectedRecord, record: string) =>
-    step(swapRecord(peer, { token, expected, record, note: '' }));
+  const swap = async (expected: ExpectedRecord, record: string) =>
+    seen.push(await write(swapRequest(seen.length, { expected, record, note: '' }).reveal()));
   const fenced = (token: string, prefix: string) =>
     step(fence(unit.unitEnable(peer), peer, { token, prefix }));
   const remove = (prefix: string) =>
     step(removeRecord(peer, { expected: { kind: 'own', prefix }, note: '' }));
 
   await step(readLockCommand(peer));
-  await swap('anna', { kind: 'absent' }, 'a1');
   seen.push(await lease('anna'), await lease('ben'));
-  await swap('anna', { kind: 'absent' }, 'a1');
-  await swap('anna', { kind: 'absent' }, 'a2');
-  await swap('ben', { kind: 'own', prefix: 'a' }, 'b1');
-  await swap('anna', { kind: 'own', prefix: 'a' }, 'a2');
+  await swap({ kind: 'absent' }, 'a1');
+  await swap({ kind: 'absent' }, 'a2');
+  await swap({ kind: 'own', prefix: 'b' }, 'b1');
+  await swap({ kind: 'own', prefix: 'a' }, 'a2');
   await step(readLockCommand(peer, 'ben'));
   const [, sum = ''] = /^sum (.*)/m.exec(await step(readLockCommand(peer, 'anna'))) ?? [];
-  await swap('anna', { kind: 'exact', sum }, 'a3');
-  await swap('anna', { kind: 'exact', sum }, 'a4');
+  await swap({ kind: 'exact', sum }, 'a3');
+  await swap({ kind: 'exact', sum }, 'a4');
   await fenced('ben', 'a');
   await fenced('anna', 'b');
   await fenced('anna', 'a');

@@ -122,7 +122,7 @@ describe.each([
   it('outlives its connection and its lease, and keeps other consoles out until it ends', async () => {
     const { job, start, folder, peer, write } = openHost();
     write('lock.json', 'ours\n', 0o600);
-    const lease = start(leaseCommand(peer.runtimeDir, { token: 't', leaseTimeout: 60_000 }));
+    const lease = start(leaseCommand(peer, { token: 't', leaseTimeout: 60_000 }));
     await once(lease.stdout, 'data');
     execFileSync('mkfifo', [`${folder}/begun`, `${folder}/go`]);
     const child = start(

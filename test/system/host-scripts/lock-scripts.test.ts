@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
-import { parsePeerLock, parseSwapResult } from '../../../source/lock/answers.ts';
+import { parsePeerLock, parseSwapResult, parseWriteAnswer } from '../../../source/lock/answers.ts';
 import { parseNotice } from '../../../source/lock/notice.ts';
 import { type LockRecord, leaseToken, recordPrefix, serializeRecord } from '../../../source/lock/record.ts';
 import type { LiveChannel } from '../../../source/ports.ts';
@@ -26,7 +26,7 @@ import { fence, fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import type { LockFolders } from '../../../source/remote/lock/files.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand, readNoticeCommand } from '../../../source/remote/lock/read.ts';
-import { removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
+import { removeRecord, type Swap, swapRequest } from '../../../source/remote/lock/swap.ts';
 import { quote } from '../../../source/remote/quote.ts';
 import { watchPeerLocks } from '../../../source/session/lock/watch-lock.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
@@ -93,27 +93,34 @@ afterEach(() => link.cut());
 const look = async (ours = '') => parsePeerLock(await link.ports.read.read(readLockCommand(folders, ours)));
 const change = (command: Command<'changes'>, more = ''): Promise<Outcome> =>
   link.ports.change.change({ ...command, input: new Secret(`${revealInput(command)}${more}`) });
-const swap = async (more: Partial<Parameters<typeof swapRecord>[1]> = {}) =>
-  parseSwapResult(
-    await change(
-      swapRecord(folders, {
-        token,
-        expected: { kind: 'absent' },
-        record: serializeRecord(record),
-        note: '',
-        ...more,
-      }),
-    ),
-  ).kind;
 
-type Lease = { readonly channel: LiveChannel; readonly lines: string[]; said(line: string): Promise<void> };
+/** The last lease that was granted. */
+let writer: Lease;
+let writeCount = 0;
+const request = (more: Partial<Swap> = {}) =>
+  swapRequest(++writeCount, {
+    expected: { kind: 'absent' },
+    record: serializeRecord(record),
+    note: '',
+    ...more,
+  }).reveal();
+const swap = async (more: Partial<Swap> = {}) => {
+  writer.channel.write(request(more));
+  return parseWriteAnswer(await writer.said(`weave-console-lease wrote ${writeCount} `))?.result.kind;
+};
+
+type Lease = {
+  readonly channel: LiveChannel;
+  readonly lines: string[];
+  said(start: string): Promise<string>;
+};
 
 /** Takes a lease. It gets no heartbeats, so by default it lasts longer than any test. */
 const lease = async (mine = token, leaseTimeout = 600_000): Promise<Lease> => {
   const lines: string[] = [];
   const waiting = new Set<() => void>();
   const channel = link.ports.change.open(
-    leaseCommand(folders.runtimeDir, {
+    leaseCommand(folders, {
       token: mine,
       leaseTimeout,
       notice: `${record.procedure} ${record.startedAt}`,
@@ -123,14 +130,19 @@ const lease = async (mine = token, leaseTimeout = 600_000): Promise<Lease> => {
       for (const check of waiting) check();
     },
   );
-  const said = (line: string) =>
-    new Promise<void>((resolve) => {
-      const check = () => lines.includes(line) && resolve();
+  const said = (start: string) =>
+    new Promise<string>((resolve) => {
+      const check = () => {
+        const line = lines.find((one) => one.startsWith(start));
+        if (line !== undefined) resolve(line);
+      };
       waiting.add(check);
       check();
     });
-  await Promise.race([said('weave-console-lease held'), channel.ended]);
-  return { channel, lines, said };
+  const taken = { channel, lines, said };
+  if (typeof (await Promise.race([said('weave-console-lease held'), channel.ended])) === 'string')
+    writer = taken;
+  return taken;
 };
 
 const file = (name: string) => join(folders.stateDir, name);
@@ -270,9 +282,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
   });
 
   it('writes a record only under our own lease, and keeps it byte for byte', async () => {
-    expect(await swap()).toBe('no-lease');
-    const held = await lease();
-    expect(await swap({ token: 'other' })).toBe('no-lease');
+    await lease();
     expect(await swap({ note: 'taken' })).toBe('swapped');
     expect(readFileSync(file('lock.json'), 'utf8')).toBe(`${serializeRecord(record)}\n`);
     expect(readFileSync(file('lock.log'), 'utf8')).toBe('taken\n');
@@ -280,9 +290,53 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     expect((statSync(folders.stateDir).mode & 0o777).toString(8)).toBe('700');
     expect(existsSync(file('lock.new'))).toBe(false);
     expect(await look(token)).toMatchObject({ record: { kind: 'record', record, age: expect.any(Number) } });
+    writeFileSync(join(folders.runtimeDir, 'lock'), 'somebody else\n');
+    expect(await swap({ expected: { kind: 'own', prefix } })).toBe('no-lease');
+  });
+
+  it('writes long records of any text, also while an earlier write ends', async () => {
+    const held = await lease();
+    await swap();
+    const long = `${prefix} ${'é😀ā\x7f\\ %s*\t'.repeat(4_300)} `;
+    const rewrite = () => request({ expected: { kind: 'own', prefix }, record: long });
+    held.channel.write(`${rewrite()}1\n${rewrite()}2\n${rewrite()}`);
     held.channel.end();
     await held.channel.ended;
-    expect(await swap({ expected: { kind: 'own', prefix } })).toBe('no-lease');
+    expect(held.lines).toContain('weave-console-lease beat 2');
+    expect(held.lines).toContain(`weave-console-lease wrote ${writeCount - 2} swapped`);
+    expect(readFileSync(file('lock.json'), 'utf8')).toBe(`${long}\n`);
+  });
+
+  it.each([
+    ['ends in the record', -20, true],
+    ['ends before the last newline', -1, true],
+    ['falls silent in the record', -20, false],
+    ['falls silent before the last newline', -1, false],
+  ])('writes nothing if the input %s', async (_, end, isClosed) => {
+    const held = await lease(token, isClosed ? 600_000 : 1_000);
+    held.channel.write(request().slice(0, end));
+    if (isClosed) held.channel.end();
+    await held.channel.ended;
+    expect(held.lines).toEqual(['weave-console-lease held', 'weave-console-lease over']);
+    expect(existsSync(folders.stateDir)).toBe(false);
+  });
+
+  it('answers heartbeats while a write waits, and that write neither keeps the lease nor lands without it', async () => {
+    const former = formerLease();
+    const held = await lease();
+    await swap();
+    const guard = spawn('flock', [file('lock.guard'), 'sh', '-c', 'echo held; cat']);
+    await once(guard.stdout, 'data');
+    const late = swap({ expected: { kind: 'own', prefix }, record: 'late' });
+    held.channel.write('5\n');
+    await held.said('weave-console-lease beat 5');
+    held.channel.end();
+    await held.said('weave-console-lease over');
+    for (const path of [former, join(folders.runtimeDir, 'lock')])
+      expect(spawnSync('flock', ['-w', '2', path, 'true']).status).toBe(0);
+    guard.stdin.end();
+    expect(await late).toBe('no-lease');
+    expect(readFileSync(file('lock.json'), 'utf8')).toBe(`${serializeRecord(record)}\n`);
   });
 
   it('swaps what is expected and nothing else', async () => {
@@ -420,11 +474,10 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     const seen = await look();
     const sum = (seen.kind === 'seen' && seen.record.kind === 'record' && seen.record.sum) || '';
     const takeover = {
-      token: leaseToken(next),
       expected: { kind: 'exact', sum } as const,
       record: serializeRecord(next),
     };
-    const taken = await lease(takeover.token);
+    const taken = await lease(leaseToken(next));
     expect(await swap(takeover)).toBe('running');
     running.end();
     await running.ended;
@@ -463,7 +516,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
   it("takes the lease without running the account's .bashrc", () => {
     const home = mkdtempSync(join(root, 'home-'));
     writeFileSync(join(home, '.bashrc'), 'exit 9\n');
-    const command = leaseCommand(folders.runtimeDir, { token, leaseTimeout: 1_000 });
+    const command = leaseCommand(folders, { token, leaseTimeout: 1_000 });
     const { stdout } = spawnSync(
       join(programs, 'sh'),
       ['-c', command.script, command.name, ...command.args],
@@ -496,7 +549,7 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
       await once(child, 'close');
       return stdout;
     };
-    expect(await run(leaseCommand(folders.runtimeDir, { token, leaseTimeout: 1_000 }))).toBe(
+    expect(await run(leaseCommand(folders, { token, leaseTimeout: 1_000 }))).toBe(
       'weave-console-lease no-flock\n',
     );
     const stdout = await run(readLockCommand(folders));
@@ -521,17 +574,10 @@ describe('another user of the host', needs('flock', 'root'), () => {
     asNobody(commandLine(command, { sudo: false }), revealInput(command)).stdout;
 
   it('sees in the process list nothing by which the lock is known', () => {
-    const swapped = {
-      token,
-      expected: { kind: 'own', prefix },
-      record: serializeRecord(record),
-      note: 'N',
-    } as const;
     const commands = [
       readLockCommand(folders, token),
-      leaseCommand(folders.runtimeDir, { token, leaseTimeout: 1_000 }),
-      swapRecord(folders, swapped),
-      removeRecord(folders, swapped),
+      leaseCommand(folders, { token, leaseTimeout: 1_000 }),
+      removeRecord(folders, { expected: { kind: 'own', prefix }, note: 'N' }),
       fence({ name: 'x', script: 'x', args: [], effect: 'changes', timeout: 1, privileged: true }, folders, {
         token,
         prefix,
@@ -544,7 +590,7 @@ describe('another user of the host', needs('flock', 'root'), () => {
   });
 
   it('can neither see nor take the lock, and leaves nothing', async () => {
-    const take = leaseCommand(folders.runtimeDir, { token, leaseTimeout: 1_000 });
+    const take = leaseCommand(folders, { token, leaseTimeout: 1_000 });
     const seen = () =>
       parsePeerLock({
         kind: 'exited',
@@ -659,7 +705,7 @@ describe('another user of the host', needs('flock', 'root'), () => {
       kind: 'unknown',
       why: expect.stringContaining('not only root may write there'),
     });
-    expect(await swap()).toBe('no-lease');
+    mkdirSync(folders.stateDir, { mode: 0o700 });
     expect(fenceRefusal(await runFenced())).toBe('lease');
     expect(existsSync(join(open, 'made'))).toBe(false);
   });

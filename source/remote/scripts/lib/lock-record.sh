@@ -43,5 +43,3 @@ compare() {
   retry_flock 8 || end guarded 75
   is_expected || end differs 73
 }
-
-command -v flock >/dev/null || end no-flock 69

@@ -1,27 +1,59 @@
-# Holds the lease of a peer while heartbeats arrive. lock/lease-launch.sh starts it in a shell that has `read -t`.
+# Holds the lease of a peer while heartbeats arrive, and writes the lock record on request. lock/lease-launch.sh starts
+# it in a shell that has `read -t`.
 # It ends at the end of input, when no heartbeat comes in time, or when the lease file was replaced.
 #
 # The first line of the lease is the token of its console. Other releases of the console use other paths, so those are
 # held too.
 #
-# Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.
+# Arguments:  runtime folder, state folder, seconds to wait for a heartbeat, the lease files of other releases.
 # Variables:  $notice_text, if set, goes into RUNTIME.notice, which every user may read, for as long as the lease lasts.
-# Input:      our token on one line, then a number on a line for each heartbeat.
+# Input:      our token on one line, then a number on a line for each heartbeat. Between those, requests to write, of
+#             one line each: `write NUMBER KIND BYTES`, the value that goes with the kind, a line for `lock.log` (or
+#             empty), the new record of that many bytes. lib/lock-swap.sh explains them.
 # Output:     lines `weave-console-lease WORDS`: `held`, then `beat NUMBER` for each heartbeat, and `over`. Or one of
-#             those below.
+#             those below. When a write has ended, even after `over`: `wrote NUMBER WORD`, with a word of
+#             lib/lock-record.sh, or none if the write was killed.
 # Exit codes: 69 no-flock; 75 busy TOKEN; 77 cannot, foreign-folder or foreign-file.
 
-runtime=$1 lease=$1/lock seconds=$2
+runtime=$1 lease=$1/lock state=$2 record=$2/lock.json seconds=$3
+# `read -N` must count bytes.
+LC_ALL=C
+given_umask=$(umask)
 
-# Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
-. ./lib/lock-folder.sh
+# Defines `swap`, which writes the record, and `is_safe FOLDER`: whether only this account can write there. If not, it
+# sets $why to the reason.
+. ./lib/lock-swap.sh
 # Defines `is_lease FILE`: whether it is a plain file of this account that no other user can replace.
 . ./lib/lock-is-lease.sh
 
 reply() { printf "weave-console-lease %s\n" "$1"; }
 refuse() { reply "$1"; exit 77; }
+# read_input [OPTION...] NAME: fails if the input ends or falls silent, also in the middle of a line.
 # shellcheck disable=SC3045 # The launcher has made sure of -t.
-read_line() { IFS= read -r -t "$seconds" line && [ -n "$line" ]; }
+read_input() { IFS= read -r -t "$seconds" "$@"; }
+read_line() { read_input line && [ -n "$line" ]; }
+
+# read_record BYTES: reads a line into $new. With -N, which it has from 4.1 on, bash needs half the system calls.
+read_record() {
+  new= rest=
+  case ${BASH_VERSION-} in
+  '' | [0-3].* | 4.0.*) read_input new ;;
+  *) read_input -N "$1" new && read_input rest && [ -z "$rest" ] ;;
+  esac
+}
+
+# start_write NUMBER KIND BYTES: reads the rest of a request, and fails unless it is whole. The write runs in the
+# background, so that a slow disk holds up no heartbeat.
+start_write() {
+  kind=$2
+  read_input value && read_input note && read_record "$3" || return 1
+  # The writer is a grandchild: the signal at the end of a child makes the `read` of busybox drop what it has read.
+  (
+    # It must not keep the lease after we are gone.
+    while [ $fd -lt 9 ]; do fd=$((fd + 1)); eval "exec $fd>&-"; done
+    { said=$(swap); reply "wrote $1 ${said#* }"; } </dev/null &
+  )
+}
 
 command -v flock >/dev/null || { reply no-flock; exit 69; }
 read_line || exit 0
@@ -45,7 +77,7 @@ if [ -n "${notice_text-}" ] && [ -O "${runtime%/*}/" ]; then
 fi
 
 # Create the lease files of other releases. Keep in "$@" those that a console would take, each file only once.
-shift 2
+shift 3
 # sh has no arrays, so "$@" is filtered in place: each round shifts one file off, and appends it again to keep it.
 for file do
   shift
@@ -59,7 +91,7 @@ for file do
 done
 
 # Flock our lease on descriptor 9, and the others on the descriptors below. None is written before all are locked.
-# Once they are held, no other program may start here: it would inherit them and keep the lease after we are gone.
+# Once they are held, whatever starts here must close them first, or it would keep the lease after we are gone.
 fd=9
 for file in "$lease" "$@"; do
   # A redirection takes no variable as its descriptor, hence the eval.
@@ -79,7 +111,11 @@ reply held
 
 # Append each heartbeat to all leases.
 while read_line; do
-  case $line in *[!0-9]*) break ;; esac
+  # shellcheck disable=SC2086 # The request is split into its words.
+  case $line in
+  'write '*) start_write ${line#write } || break; continue ;;
+  *[!0-9]*) break ;;
+  esac
   # Stop if the lease file no longer has our token.
   IFS= read -r first <"$lease" && [ "$first" = "$token" ] || break
   # The descriptors from 9 down to $fd + 1 are the open lease files.

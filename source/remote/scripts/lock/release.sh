@@ -9,6 +9,7 @@ state=$1 record=$1/lock.json kind=$2
 # Defines `compare`, and `end WORD CODE`, which prints the result and exits.
 . ./lib/lock-record.sh
 
+command -v flock >/dev/null || end no-flock 69
 IFS= read -r value && IFS= read -r note || end guarded 75
 [ -e "$state" ] || end differs 73
 # Exits unless the record matches $kind and $value, and keeps other writers out until this script ends.

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { leaseToken, parseLockRecord, serializeRecord } from '../../../../source/lock/record.ts';
 import type { Command } from '../../../../source/remote/command.ts';
 import { type HeldLock, suspendAwareClock } from '../../../../source/session/lock/held-lock.ts';
@@ -55,6 +55,41 @@ const take = async (more: Partial<LockRequest> = {}, by = lockClient): Promise<H
   if (!taken.ok) throw new Error(JSON.stringify(taken.result));
   return taken.lock;
 };
+
+describe('a write of the record that hangs', () => {
+  const stall = (...slow: string[]) =>
+    slow.map((peer) => {
+      at(peer).stalled = [];
+      return at(peer).stalled ?? [];
+    });
+
+  it('keeps the lock, and its late answer does not count for a later write', async () => {
+    const lock = await take();
+    const waiting = stall('p1', 'p2');
+    const first = lock.announce(step);
+    await time.advance(16_000);
+    expect([await first, lock.report().kind]).toEqual([false, 'held']);
+    const second = vi.fn();
+    void lock.announce({ ...step, id: 'later' }, 60_000).then(second);
+    await time.advance(4_000 + retry);
+    expect(waiting.map(({ length }) => length)).toEqual([2, 2]);
+    for (const writes of waiting) writes[0]?.();
+    await time.advance(1_000);
+    expect(second).not.toHaveBeenCalled();
+    for (const writes of waiting) writes[1]?.();
+    await time.advance(1_000);
+    expect(second).toHaveBeenCalledWith(true);
+  });
+
+  it('may have happened if its channel ends', async () => {
+    stall('p3');
+    const taking = take();
+    await time.advance(1_000);
+    cut('p3');
+    expect(await (await taking).leave('release')).toEqual({ kind: 'released', leftOn: ['p3'] });
+  });
+});
+
 const newsOf = (lock: HeldLock): string[] => {
   const news: string[] = [];
   lock.subscribe(({ kind }) => news.push(kind));
