@@ -11,13 +11,19 @@ const writeFile = (path: string, text: string): string =>
 const writePeers = (peers: readonly string[]): string =>
   writeFile(environmentFile, fileOf([`PEERS="${peers.join(' ')}"`, ...labVariables]));
 
-export const addByGuide = async ({ peers, spare, ssh }: RealCluster): Promise<void> => {
-  const writeList = writePeers([...peers, spare]);
-  await ssh(spare, `${writeList} && ${writeFile(unitFile, unitWith())} && systemctl enable --now weave`);
+const add = async ({ peers, ssh }: RealCluster, host: string): Promise<void> => {
+  const writeList = writePeers([...peers, host]);
+  await ssh(host, `${writeList} && ${writeFile(unitFile, unitWith())} && systemctl enable --now weave`);
   for (const peer of peers) await ssh(peer, writeList);
 };
 
-export const removeByGuide = async ({ peers, spare, ssh }: RealCluster): Promise<void> => {
-  await ssh(spare, 'systemctl disable weave && weave reset');
-  for (const peer of peers) await ssh(peer, `${writePeers(peers)} && weave forget ${spare}`);
+const remove = async ({ peers, ssh }: RealCluster, host: string): Promise<void> => {
+  await ssh(host, 'systemctl disable weave && weave reset');
+  for (const peer of peers) await ssh(peer, `${writePeers(peers)} && weave forget ${host}`);
 };
+
+const restart = async ({ ssh }: RealCluster, host: string): Promise<void> => {
+  await ssh(host, 'systemctl restart weave');
+};
+
+export const guide = { add, remove, restart };

@@ -1,17 +1,15 @@
+import { cpuTimeOf } from '../../scripts/lab/host.ts';
 import type { RealCluster } from './real-cluster.ts';
 
 /** The CPU time of a whole host, and what its journal holds. */
 export type HostUsage = { readonly cpuMs: number; readonly logBytes: number; readonly sudoRuns: number };
 
-const readUsage = async ({ ssh }: RealCluster, host: string): Promise<HostUsage> => {
-  const [cpu = '', ...log] = (await ssh(host, 'head -n 1 /sys/fs/cgroup/cpu.stat; journalctl -qab')).split(
-    '\n',
-  );
-  return {
-    cpuMs: Number(cpu.split(' ')[1]) / 1000,
-    logBytes: Buffer.byteLength(log.join('\n')),
-    sudoRuns: log.filter((line) => /sudo.*COMMAND=/.test(line)).length,
-  };
+/** No change is about this peer, and the console doesn't begin with it. */
+const BYSTANDER = 2;
+
+const readLog = async ({ ssh }: RealCluster, host: string) => {
+  const log = await ssh(host, 'journalctl -qab');
+  return { logBytes: Buffer.byteLength(log), sudoRuns: log.match(/sudo.*COMMAND=/g)?.length ?? 0 };
 };
 
 export const subtractUsage = (from: HostUsage, part: HostUsage): HostUsage => ({
@@ -20,12 +18,13 @@ export const subtractUsage = (from: HostUsage, part: HostUsage): HostUsage => ({
   sudoRuns: from.sudoRuns - part.sudoRuns,
 });
 
-/** Returns the result of `work`, and what the second peer has used meanwhile. No change is about that peer. */
+/** Returns the result of `work`, and what the bystander has used meanwhile. Reading its log doesn't count as its work. */
 export const withBystanderUsage = async <Result>(cluster: RealCluster, work: () => Promise<Result>) => {
-  const [, host = ''] = cluster.peers;
-  // Reading a long journal would count as the host's work.
+  const host = cluster.peers[BYSTANDER - 1] ?? '';
+  const cpuTime = () => cpuTimeOf(`${cluster.lab.namespace}.${BYSTANDER}`);
   await cluster.ssh(host, 'journalctl -q --rotate --vacuum-time=1us');
-  const before = await readUsage(cluster, host);
+  const before = { ...(await readLog(cluster, host)), cpuMs: await cpuTime() };
   const result = await work();
-  return { result, usage: subtractUsage(await readUsage(cluster, host), before) };
+  const after = { cpuMs: await cpuTime(), ...(await readLog(cluster, host)) };
+  return { result, usage: subtractUsage(after, before) };
 };

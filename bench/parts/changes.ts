@@ -1,5 +1,5 @@
 import { environmentFile, unitFile } from '../../scripts/lab/weave.ts';
-import { addByGuide, removeByGuide } from '../change/guide.ts';
+import { guide } from '../change/guide.ts';
 import { withBystanderUsage } from '../change/host-usage.ts';
 import { openOnLab, type RealCluster, startRealCluster, WEAVE_VERSION } from '../change/real-cluster.ts';
 import { timeChange, type Waits } from '../change/time-change.ts';
@@ -9,21 +9,24 @@ import { CannotMeasure } from '../processes.ts';
 import { inTurns, median } from '../stats.ts';
 import type { Build, Part } from './part.ts';
 
-const CHANGES = ['add', 'remove'] as const;
+const CHANGES = ['add', 'remove', 'restart'] as const;
+type Change = (typeof CHANGES)[number];
 
-/** A way to add or remove the spare host. It returns how long that took. */
-type Method = (change: (typeof CHANGES)[number]) => Promise<Pick<Waits, 'done'> & Partial<Waits>>;
+const PRINT_START = "docker inspect -f '{{.State.StartedAt}}' weave";
+
+/** A way to run a change on a host. It returns how long that took. */
+type Method = (change: Change, host: string) => Promise<Pick<Waits, 'done'> & Partial<Waits>>;
 
 const byConsole =
   (cluster: RealCluster, { program }: Build, cleanup: Cleanup): Method =>
-  (change) =>
-    timeChange(openOnLab(cluster, [...program, change, cluster.spare], cleanup));
+  (change, host) =>
+    timeChange(openOnLab(cluster, [...program, change, host], cleanup));
 
 const byGuide =
   (cluster: RealCluster): Method =>
-  async (change) => {
+  async (change, host) => {
     const began = performance.now();
-    await (change === 'add' ? addByGuide(cluster) : removeByGuide(cluster));
+    await guide[change](cluster, host);
     return { done: performance.now() - began };
   };
 
@@ -40,55 +43,67 @@ const requireResult = async ({ peers, spare, ssh }: RealCluster, isPeer: boolean
   await Promise.all(peers.map(checkPeer));
 };
 
-/** Adds the spare host, removes it, and leaves it as it was for the next contestant. */
-const addAndRemove = async (cluster: RealCluster, method: Method) => {
-  const { spare, ssh } = cluster;
-  const add = await withBystanderUsage(cluster, () => method('add'));
+/** Waits until weave on this peer has started anew, has all its links, and has run for long enough to be judged. */
+const requireRestart = async ({ peers, ssh }: RealCluster, host: string, startBefore: string) => {
+  if ((await ssh(host, PRINT_START)) === startBefore)
+    throw new CannotMeasure(`weave on ${host} has not restarted`);
+  const links = 'curl -fsS 127.0.0.1:6784/status/connections | grep -c " established "';
+  await ssh(host, `until [ "$(${links})" = ${peers.length - 1} ]; do sleep 1; done; sleep 5`);
+};
+
+/** Adds the spare host, removes it, and restarts the last peer. It leaves all as it was for the next contestant. */
+const runChanges = async (cluster: RealCluster, method: Method) => {
+  const { peers, spare, ssh } = cluster;
+  const measure = (change: Change, host: string) => withBystanderUsage(cluster, () => method(change, host));
+  const add = await measure('add', spare);
   // With its first address the new peer gets a range, which it must hand over when it leaves.
   await ssh(spare, 'weave expose && weave hide');
   await requireResult(cluster, true);
-  const remove = await withBystanderUsage(cluster, () => method('remove'));
+  const remove = await measure('remove', spare);
   await requireResult(cluster, false);
   await ssh(
     spare,
     `rm -f ${environmentFile}* ${unitFile} && systemctl daemon-reload && systemctl reset-failed`,
   );
-  return { add, remove };
+  const lastPeer = peers.at(-1) ?? '';
+  const startBefore = await ssh(lastPeer, PRINT_START);
+  const restart = await measure('restart', lastPeer);
+  await requireRestart(cluster, lastPeer, startBefore);
+  return { add, remove, restart };
 };
 
-/** Measures `add` and `remove` with real weave, beside the commands of Weave's guide. */
+type Measured = Awaited<ReturnType<typeof runChanges>>[Change];
+
+/** The figures of a change. One that a method lacks is undefined. */
+const FIGURES: Record<string, [(run: Measured) => number | undefined, (value: number) => string]> = {
+  'until the plan': [({ result }) => result.plan, seconds],
+  'until the first question': [({ result }) => result.firstQuestion, seconds],
+  'in all': [({ result }) => result.done, seconds],
+  "a bystander's CPU time": [({ usage }) => usage.cpuMs, seconds],
+  "a bystander's log": [({ usage }) => usage.logBytes, (bytes) => `${figure(bytes / 1000)} kB`],
+};
+
+const medianCells = (runs: readonly Measured[]): string[] =>
+  Object.values(FIGURES).map(([pick, format]) => {
+    const values = runs.map(pick).filter((value) => value !== undefined);
+    return values.length === 0 ? '' : format(median(values));
+  });
+
+/** Measures `add`, `remove` and `restart` with real weave, beside the commands of Weave's guide. */
 export const changes: Part = async ({ isQuick, rounds, builds, cleanup }) => {
   const size = isQuick ? 3 : 5;
   const cluster = await startRealCluster(size, cleanup);
-  const contestant = (name: string, method: Method) => ({
-    name,
-    measure: () => addAndRemove(cluster, method),
-  });
+  const contestant = (name: string, method: Method) => ({ name, measure: () => runChanges(cluster, method) });
   const values = await inTurns(rounds, [
     ...builds.map((build) => contestant(build.name, byConsole(cluster, build, cleanup))),
-    contestant("the guide's commands over SSH", byGuide(cluster)),
+    contestant("the guide's commands", byGuide(cluster)),
   ]).finally(() => cluster.lab.destroy());
-  const rows = Object.entries(values).map(([name, times]) => [
-    name,
-    ...CHANGES.map((change) => seconds(median(times.map((time) => time[change].result.done)))),
-    ...CHANGES.map(
-      (change) => `${figure(median(times.map((time) => time[change].usage.logBytes)) / 1000)} kB`,
-    ),
-  ]);
-  const caption = `${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`;
-  const head = [caption, ...CHANGES, ...CHANGES.map((change) => `a bystander's log in ${change}`)];
-  const firstWaits = builds.flatMap(({ name }) =>
-    CHANGES.map((change) => {
-      const results = (values[name] ?? []).map((time) => time[change].result);
-      const medianOf = (wait: (waits: Partial<Waits>) => number) => seconds(median(results.map(wait)));
-      return [
-        `${change} by ${name}`,
-        medianOf(({ plan = 0 }) => plan),
-        medianOf(({ plan = 0, firstQuestion = 0 }) => firstQuestion - plan),
-        medianOf(({ firstQuestion = 0 }) => firstQuestion),
-      ];
-    }),
+  const head = [`${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`, ...Object.keys(FIGURES)];
+  const rows = CHANGES.flatMap((change) =>
+    Object.entries(values).map(([name, runs]) => [
+      `${change} by ${name}`,
+      ...medianCells(runs.map((run) => run[change])),
+    ]),
   );
-  const firstHead = ['of that time', 'until the plan', 'from there to the first question', 'both'];
-  return { values, text: `${table([head, ...rows])}\n\n${table([firstHead, ...firstWaits])}` };
+  return { values, text: table([head, ...rows]) };
 };

@@ -40,6 +40,10 @@ export const cutPower = async (namespace: string): Promise<void> => {
   await removeNamespace(namespace);
 };
 
+/** Returns the CPU time that all processes of a host have used, in ms. Asking costs the host nothing. */
+export const cpuTimeOf = async (namespace: string): Promise<number> =>
+  Number(await run(isolatedScript('power.sh', 'cpu', namespace))) / 1000;
+
 /** Creates a pair of SSH keys, and returns the public one. */
 export const createKey = async (file: string): Promise<string> => {
   await run(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-C', 'lab', '-f', file]);

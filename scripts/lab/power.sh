@@ -1,5 +1,6 @@
 #!/bin/sh
 # `on NAME DISK ROOT` runs a host until it is shut down. `off NAME` cuts its power, and removes its cgroup.
+# `cpu NAME` prints the CPU time that it has used, in microseconds.
 # NAME is that of its network namespace and its cgroup. Run it in a mount namespace of its own, with which its mounts end.
 set -eu
 action=$1 name=$2
@@ -7,6 +8,8 @@ group=/sys/fs/cgroup/$name
 
 # Hosts always get cgroup v2, which a machine with v1 has too, though without controllers.
 [ -f /sys/fs/cgroup/cgroup.controllers ] || mount -t cgroup2 cgroup2 /sys/fs/cgroup
+
+[ "$action" != cpu ] || exec sed -n 's/^usage_usec //p' "$group/cpu.stat"
 
 if [ "$action" = off ]; then
   [ -d "$group" ] || exit 0
