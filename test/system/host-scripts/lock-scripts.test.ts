@@ -281,6 +281,17 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     expect(await look()).toMatchObject({ kind: 'unknown' });
   });
 
+  it.each([
+    ['that others may list', 0o755, '700'],
+    ['in which a hook lets others look for its debt', 0o711, '711'],
+  ])('sets the mode of a state folder %s', async (_, mode, expected) => {
+    mkdirSync(folders.stateDir, { recursive: true });
+    chmodSync(folders.stateDir, mode);
+    await lease();
+    expect(await swap({})).toBe('swapped');
+    expect((statSync(folders.stateDir).mode & 0o777).toString(8)).toBe(expected);
+  });
+
   it('writes a record only under our own lease, and keeps it byte for byte', async () => {
     await lease();
     expect(await swap({ note: 'taken' })).toBe('swapped');

@@ -35,8 +35,9 @@ is_expected() {
 compare() {
   is_safe "$state" || end "$why" 77
   # `is_safe` has set $mode to the output of `ls -ld`.
-  # Make the folder private, so that no other user can flock its files and block the lock.
-  case $mode in d???------*) ;; *) chmod -- 700 "$state" ;; esac
+  # Make the folder private, so that no other user can flock its files and block the lock. lib/hook-setup.sh may have
+  # let others look for a debt, and has closed the files.
+  case $mode in d???------* | d???--x--x*) ;; *) chmod -- 700 "$state" ;; esac
   umask 077
   { true >>"$state/lock.guard"; } 2>/dev/null || end cannot 77
   exec 8>>"$state/lock.guard"
