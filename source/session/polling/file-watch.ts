@@ -9,14 +9,18 @@ import { parseStamps, readStampsCommand, type Stamps } from '../../remote/stamps
  */
 export function createFileWatch() {
   const lastKeys = new Map<HostAddress, string | undefined>();
-  /** `areOld` judges at the first call, when there is nothing to compare with. */
+  /**
+   * `areOld` judges at the first call, when there is nothing to compare with. `ifVisible` are further files, of which it
+   * is no doubt that this account can't see them.
+   */
   return async (
     shell: RemoteShell,
     peer: HostConfig,
     paths: readonly string[],
-    areOld = (_: Stamps) => false,
+    { areOld = (_: Stamps): boolean => false, ifVisible = [] as readonly string[] } = {},
   ) => {
-    const stamps = parseStamps(await shell.read(readStampsCommand(peer, paths)), paths.length);
+    const all = [...paths, ...ifVisible];
+    const stamps = parseStamps(await shell.read(readStampsCommand(peer, all)), all.length, ifVisible.length);
     const isFirst = !lastKeys.has(peer.address);
     const lastKey = lastKeys.get(peer.address);
     lastKeys.set(peer.address, stamps?.key);

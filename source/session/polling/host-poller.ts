@@ -1,6 +1,7 @@
 import { MAX_COMMAND_BYTES } from '../../base/limits.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { withDetectedSetup } from '../../cluster/host-layout.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { PollResult } from '../../host/host-state.ts';
 import type { HostConfig } from '../../host/inventory.ts';
@@ -68,16 +69,20 @@ const mayCacheCurlFailure = (byPort: Unanswered, byCurl: PollAttempt): boolean =
 function startupPaths({ file, setup }: HostFacts): readonly string[] {
   if (!setup) return [file.name];
   const { otherFiles, patterns, directives, dropIns, script, root, unit } = setup;
-  const paths = [
-    ...[file, ...otherFiles].map(({ name }) => name),
-    ...patterns.map(({ path }) => path.replace(/\/[^/]*[*?[].*/, '/')),
+  const unitPaths = [
     ...(directives ?? []).map(({ path }) => path),
     ...dropIns,
     `${root}/etc/systemd/system/${unit}.d`,
-    script,
   ];
-  const folders = paths.map((path) => path.replace(/[^/]*$/, ''));
-  return [...new Set([...paths, ...folders].filter(Boolean))];
+  const paths = [
+    ...[file, ...otherFiles].map(({ name }) => name),
+    ...patterns.map(({ path }) => path.replace(/\/[^/]*[*?[].*/, '/')),
+    ...unitPaths,
+    script,
+    // Only systemd looks for files in folders. That of an environment file also changes with a plan's trial write.
+    ...unitPaths.map((path) => path.replace(/[^/]*$/, '')),
+  ];
+  return [...new Set(paths.filter(Boolean))];
 }
 
 /** An object into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
@@ -222,9 +227,13 @@ export const createHostPoller = (
       return withSlowness(reading);
     },
     areFilesUnchanged: ({ facts, skew }) =>
-      areUnchanged(link.shell, peer, [...startupPaths(facts), debtFile(peer)], ({ bootId, changedAt }) => {
-        const isSameBoot = facts.bootId.known && facts.bootId.value === bootId;
-        return isSameBoot && skew !== null && changedAt < readingBeganAt + skew - clockMargin;
+      areUnchanged(link.shell, peer, startupPaths(facts), {
+        // A lock closes the state folder, and a hook opens it. Each write there, the end of a debt included, changes it.
+        ifVisible: [knownValue(facts.debt) ? peer.stateDir : debtFile(peer)],
+        areOld: ({ bootId, changedAt }) => {
+          const isSameBoot = facts.bootId.known && facts.bootId.value === bootId;
+          return isSameBoot && skew !== null && changedAt < readingBeganAt + skew - clockMargin;
+        },
       }),
     log: (lines) => readHostLog(link.shell, detectedConfig, lines),
     links: async ({ facts, skew }) => {

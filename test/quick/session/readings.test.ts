@@ -33,6 +33,15 @@ it.each([
   expect(seconds).toEqual(expected);
 });
 
+it('a debt that a lock has hidden from the account is no news', () => {
+  const keyFor = (error: string) => {
+    const stdout = `weave-console-stamps boot\nstamp 7 12 30 x\nstat: cannot statx 'debt': ${error}\n`;
+    return parseStamps({ kind: 'exited', code: 0, stdout, stderr: '', took: 1 }, 2, 1)?.key;
+  };
+  expect(keyFor('Permission denied')).toBe('boot\nstamp 7 12 30 x\n');
+  expect(keyFor('No such file or directory')).toBe(keyFor('Permission denied'));
+});
+
 it.each([
   ['a file', 'stamp 7 12 30 1970-01-01 00:00:07.1 +0000', 7000],
   ['a missing file', "stat: cannot statx 'a': No such file or directory", 0],
