@@ -45,7 +45,7 @@ export type ProbeOptions = Readonly<Partial<Record<Extra, boolean>>> & {
   readonly units?: readonly string[];
   /** What the hook `ready` is told. */
   readonly occasion?: Occasion;
-  /** Reads less: of Docker only the state of weave's container, and no firewall. */
+  /** Reads less: of Docker only its version and weave's container, and no firewall. */
   readonly files?: boolean;
   /** With `files`: asks only systemd about Docker, because a call in the moment of a stop would start it again. */
   readonly spare?: boolean;

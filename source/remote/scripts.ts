@@ -82,6 +82,7 @@ import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
 import probeReady from './scripts/probe/ready.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
+import probeReuse from './scripts/probe/reuse.sh' with { type: 'text' };
 import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
 import probeScrubAwk from './scripts/probe/scrub.awk' with { type: 'text' };
 import probeSocketsAwk from './scripts/probe/sockets.awk' with { type: 'text' };
@@ -194,6 +195,7 @@ const includes = {
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
+  'probe/reuse.sh': probeReuse,
   'probe/rules.sh': probeRules,
   'probe/scrub.awk': probeScrubAwk,
   'probe/start.sh': probeStart,

@@ -1,4 +1,5 @@
 import { MAX_HOST_BYTES, MAX_LOG_BYTES } from '../base/limits.ts';
+import { memoize } from '../base/memoize.ts';
 import { clean, cleanLines } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import type { Clock } from '../base/time.ts';
@@ -8,11 +9,27 @@ import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostFacts, readProbeClock } from '../host/read-host-facts.ts';
+import { formatStamps, type KeptParts, stampedParts, withReusedParts } from '../host/reused-facts.ts';
 import type { RemoteShell } from '../ports.ts';
-import { type Command, succeeded } from '../remote/command.ts';
+import { type Command, type Outcome, succeeded } from '../remote/command.ts';
 import { readLogCommand } from '../remote/read-host.ts';
 import { explainShellError, wantsPassword } from '../remote/shell-errors.ts';
 import type { LogLines } from './model.ts';
+
+/** Returns what the host behind a shell has last answered. Polling, plans and changes all use it. */
+const memoryOf = memoize((_: RemoteShell): { kept: KeptParts } => ({ kept: new Map() }));
+
+/** Runs the probe, which may leave out what has not changed, and returns its whole output. */
+async function runProbe(shell: RemoteShell, command: Command<'reads'>): Promise<Outcome> {
+  const memory = memoryOf(shell);
+  // Another reading may end meanwhile, so the output is completed from what this one was told.
+  const { kept } = memory;
+  const told = kept.size > 0 ? { ...command, variables: { known_stamps: formatStamps(kept) } } : command;
+  const outcome = await shell.read(told, { maxBytes: MAX_HOST_BYTES });
+  if (outcome.kind !== 'exited') return outcome;
+  memory.kept = new Map([...memory.kept, ...stampedParts(outcome.stdout)]);
+  return { ...outcome, stdout: withReusedParts(outcome.stdout, kept) };
+}
 
 type ReadOptions = {
   /** An output parameter: `raw.facts` is set to the script's unparsed output, for a snapshot. */
@@ -32,7 +49,7 @@ export const readHost = async (
   clock: Clock,
   { raw, parse = readHostFacts }: ReadOptions = {},
 ): Promise<HostReading> => {
-  const outcome = await shell.read(command, { maxBytes: MAX_HOST_BYTES });
+  const outcome = await runProbe(shell, command);
   const wallTimeAtEnd = clock.wall();
   const at = clock.now();
   const problem = (kind: ConnectionProblem['kind'], text: string): HostReading => ({

@@ -180,6 +180,7 @@ export const createExec = (
       command.usesSudo === 'explains' && wantsPassword(known.outcome.stderr) && !questions?.isSudoAllowed();
     const allowed = needsList ? await rights.list() : '';
     const variables = {
+      ...command.variables,
       sudo_said: clean(known.outcome.stderr.trim(), 300) || 'sudo failed',
       sudo_allows: cleanLines(allowed.trim(), 40, 400).join('\n'),
     };

@@ -38,8 +38,10 @@ export class Machine {
   readonly files: HostFiles;
   readonly proc: ProcFiles;
   readonly #release: Release;
-  system: System;
+  #system: System;
   dockerRuns = true;
+  /** How many daemons of Docker it has had. */
+  dockerGeneration = 1;
   reachesRegistry = true;
   readonly images: Set<string>;
   /** Whether it came without weave, and so has only the images that it has pulled or loaded since. */
@@ -54,7 +56,7 @@ export class Machine {
 
   constructor(world: World, host: Host, files: HostFiles, release: Release) {
     this.#release = release;
-    this.system = systemByRelease[release];
+    this.#system = systemByRelease[release];
     this.images = new Set(releaseImages(release));
     this.world = world;
     this.host = host;
@@ -63,6 +65,15 @@ export class Machine {
     world.onChange((changed) => {
       if (changed === host) this.#hostChanged();
     });
+  }
+
+  get system(): System {
+    return this.#system;
+  }
+
+  set system(next: System) {
+    this.#system = next;
+    this.dockerGeneration += 1;
   }
 
   /** Waits for simulated time to pass. */

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import { CONTAINER_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { dockerStoppedError, releaseImages, releases } from '../releases.ts';
@@ -57,12 +58,14 @@ const weaveInspectFormats: Readonly<
 const imagesOn = ({ images, scriptVersion, wasBare }: Machine): readonly string[] =>
   wasBare ? [...images] : [...new Set([...releaseImages(scriptVersion), ...images])];
 
+const imageId = (name: string): string => crc32(name).toString(16).padStart(12, '0');
+
 /**
  * The docker commands for images. A simulated archive is filler, then a line with the image names and `end`. `load`
  * gets only the last line from `stand-in.sh`, and takes an archive without `end` as cut off.
  */
 const imageVerbs: Readonly<Record<string, StandIn>> = {
-  images: (machine) => result(0, lines(imagesOn(machine))),
+  images: (machine) => result(0, lines(imagesOn(machine).map((name) => `${name} ${imageId(name)}`))),
   // `docker image inspect -f FORMAT NAME...` prints the architecture and the name of each image.
   image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
   pull: async (machine, [name = '']) => {
@@ -192,8 +195,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'logs':
       return dockerLogs(machine, args);
     case 'version':
-      if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
-      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);
+      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\namd64\n`);
     case 'info':
       return result(
         0,

@@ -15,7 +15,11 @@ const unitFileState = ({ files }: Machine, name: string, canBeEnabled: boolean):
 /** Returns the properties of a unit for `systemctl show`. A list is printed as one line for each value. */
 const properties = (machine: Machine, name: string): Readonly<Record<string, string | readonly string[]>> => {
   if (name === 'docker.service')
-    return { LoadState: 'loaded', ActiveState: machine.dockerRuns ? 'active' : 'inactive' };
+    return {
+      LoadState: 'loaded',
+      ActiveState: machine.dockerRuns ? 'active' : 'inactive',
+      ExecMainStartTimestampMonotonic: String(machine.dockerGeneration),
+    };
   const service = findService(machine, name);
   if (service) return serviceProperties(machine, service);
   const unit = readUnit(machine.files, name, machine.host.name);
@@ -71,7 +75,7 @@ const showTimes = ({ host, world, files }: Machine, propertyNames: readonly stri
 const show = (machine: Machine, args: readonly string[]): Result => {
   const propertyArgument = optionValue(args, '-p') ?? '';
   const propertyNames = propertyArgument.split(',');
-  if (propertyArgument.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames);
+  if (/(Enter|Userspace)TimestampMonotonic$/.test(propertyArgument)) return showTimes(machine, propertyNames);
   const names = args.slice(1).filter((word) => !word.startsWith('-') && word !== propertyArgument);
   const showOne = (name: string) => {
     const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));

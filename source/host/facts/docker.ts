@@ -62,8 +62,9 @@ export function whyNoContainer(fields: ProbeFields): Known<never> | null {
 export const docker = defineFact<Docker | 'podman'>({
   subject: 'docker',
   readWhen: 'always',
-  fields: allOf('docker podman', keep),
-  example: ['docker 20.10.24 1.12 1.41'],
+  // The architecture comes with the same answer, and `upgrade` reads it.
+  fields: allOf('docker podman architecture', keep),
+  example: ['docker 20.10.24 1.12 1.41', 'architecture amd64'],
   read: (fields) => {
     if (fields.first('podman')) return knownFact('podman');
     const [, version, oldestApi, newestApi] =

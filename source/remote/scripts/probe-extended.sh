@@ -30,17 +30,36 @@ emit_upgrade() {
   $sudo test -x "$weave" || emit not-executable yes
   emit_script new "$weave.new"
   emit_script old "$weave.old"
-  emit architecture "$(ask_docker version --format '{{.Server.Arch}}')"
   emit setting "$settings"
   # Report it if the unit launches another existing script than $weave.
   case $launcher in
   /*) if [ -e "$root$launcher" ] && [ ! "$root$launcher" -ef "$weave" ]; then emit other-script "$launcher"; fi ;;
   esac
-  images=$(list_images) || return
+  if [ -n "$has_images" ]; then emit_image_architectures; fi
+}
+
+emit_image_architectures() {
   # Keep weave's images, except those with the tag `<none>`.
-  images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
-  [ -z "$images" ] || images=$(ask_docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' $images) || return
-  emit image-for "$images"
+  own_images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
+  if [ -z "$own_images" ]; then emit image-for ''; return; fi
+  # An id is the checksum of its image. The answer also has the other names of an image, so all names count.
+  stamp_text "$images"
+  reuse image-architectures "$stamp" && return
+  set --
+  for word in $own_images; do case $word in */*) set -- "$@" "$word" ;; esac; done
+  answer=$(ask_docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' "$@") || return
+  emit image-for "$answer"
+  emit_stamp image-architectures "$stamp"
+}
+
+# Sets $stamp by the files from which apt takes its answer, or to nothing if the packages are elsewhere.
+stamp_apt() {
+  stamp=
+  [ -f "$root/var/lib/dpkg/status" ] || return 0
+  set +f
+  files=$(stat -L -c '%n %i %s %z' -- "$root/var/lib/dpkg/status" "$root"/var/lib/apt/lists/* "$root"/etc/apt/* "$root"/etc/apt/*/*)
+  set -f
+  [ -z "$files" ] || stamp_text "$files"
 }
 
 # Prints the version of Docker that an update would install, by the package lists as they are.
@@ -48,9 +67,14 @@ emit_docker_update() {
   # These ask their servers and rewrite the repositories, even with -C.
   online_plugins='subscription-manager,product-id,rhnplugin,spacewalk,amazon-id'
   if has apt-cache; then
-    # The empty options keep apt from writing its cache. awk prints the candidate of an installed package if it differs.
-    version=$($long_timeout apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy docker-ce docker.io moby-engine |
-      awk '$1 == "Installed:" { now = $2 } $1 == "Candidate:" && now != "(none)" && now != $2 { print $2 }')
+    stamp_apt
+    reuse docker-update "$stamp" && return
+    # The empty options keep apt from writing its cache, without which it works for seconds.
+    policy=$($long_timeout apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy docker-ce docker.io moby-engine) || stamp=
+    # awk prints the candidate of an installed package if it differs.
+    version=$(printf '%s\n' "$policy" |
+      awk '$1 == "Installed:" { now = $2 } $1 == "Candidate:" && now != "(none)" && now != $2 { print $2 }') &&
+      emit_stamp docker-update "$stamp"
   elif has dnf; then
     version=$($sudo $long_timeout dnf -C -q --disableplugin="$online_plugins" list --upgrades docker-ce docker moby-engine |
       awk '$1 ~ /^(docker|moby)/ { print $2 }')

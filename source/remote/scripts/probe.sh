@@ -14,7 +14,7 @@
 #              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
 #              job       the record of the last restart that the host ran by itself
-#              files     less, for an edit of a file: no firewall, containers, leftovers, disks or version of Docker
+#              files     less, for checks of files: no firewall, containers, leftovers or disks
 #              spare     with `files`: no call of a Docker that systemd would start again if it were stopped just then
 #              upgrade, packages, applications, sockets, ready, placement  see probe-extended.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
@@ -26,7 +26,7 @@
 #
 # Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the
 #            factor for time limits, if the host is known to be slow. $sudo_said and $sudo_allows tell of an earlier
-#            refusal of sudo (remote/command.ts). These come from the files in probe/:
+#            refusal of sudo (remote/command.ts), and $known_stamps of earlier readings (reuse.sh). These come from the files in probe/:
 #              $sudo, $timeout  command prefixes, empty if not needed or not available (common.sh)
 #              $nl, $uid        a newline, and the id of this user (common.sh)
 #              $peers           the arguments of `weave launch` that were found so far (common.sh)
@@ -59,6 +59,7 @@ set -f
 exec 2>/dev/null </dev/null
 
 . ./probe/common.sh
+. ./probe/reuse.sh
 . ./lib/weave-settings.sh
 . ./probe/unit.sh
 . ./probe/environment.sh
@@ -209,7 +210,10 @@ main() {
   emit_restarting
   emit_first_line machine-id "$machine_id_file"
   emit_first_line boot-id "$boot_id_file"
+  boot_id=$line
   emit_unit
+  # Each question wakes systemd, after which the gate to Docker must ask again. So this comes first.
+  if is_for_change; then emit_userspace; fi
   emit_script_path
   emit_env_files
   use_unit_settings

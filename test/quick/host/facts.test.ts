@@ -5,6 +5,7 @@ import { gapIn, isFailedReading } from '../../../source/host/facts/fact-gaps.ts'
 import { allFacts, factTable } from '../../../source/host/facts/table.ts';
 import { gapsInFacts } from '../../../source/host/gaps.ts';
 import { ProbeFields } from '../../../source/host/probe-fields.ts';
+import { withReusedParts } from '../../../source/host/reused-facts.ts';
 import { scripts } from '../../../source/remote/scripts.ts';
 import { allFields, createFactAnonymizer } from '../../../source/snapshot/anonymize-facts.ts';
 import { rewriteFacts } from '../../../source/snapshot/answers.ts';
@@ -22,7 +23,9 @@ const printedFields = [
 ]
   // The other functions that begin with `emit_` take no field.
   .filter(([call]) => !/^emit_(?!unknown|exact|error|secret|first_line)/.test(call))
-  .map(([, emitted, printed]) => emitted ?? printed ?? '');
+  .map(([, emitted, printed]) => emitted ?? printed ?? '')
+  // These never get as far as the facts.
+  .filter((field) => withReusedParts(`= ${field} part\n`, new Map()) !== '');
 
 it('every field that the probe prints is declared', () => {
   const undeclared = [...new Set(printedFields)].filter((field) => !(field in allFields()));

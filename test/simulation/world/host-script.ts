@@ -198,7 +198,10 @@ export const hostScript = async (
     runningWeaver(host) && !isSpared ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
-    isWhole ? is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) : '',
+    isSpared
+      ? ''
+      : is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
+        is('architecture', 'amd64'),
     is('script-version', machine.scriptVersion),
     isWhole && machine.dockerRuns && (isDeep || !runningWeaver(host))
       ? flag('left-container', !!host.weaver) +

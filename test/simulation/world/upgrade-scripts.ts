@@ -61,6 +61,7 @@ export const upgradeFields = async (machine: Machine, weave: string): Promise<re
       return text && version ? `script-${place} ${version} ${sha256(text)} ${imageOwner(version)}` : [];
     },
   ),
-  'architecture amd64',
-  ...linesOf((await call(machine, 'docker', 'images')).stdout).map((name) => `image-for amd64 ${name}`),
+  ...linesOf((await call(machine, 'docker', 'images')).stdout).map(
+    (name) => `image-for amd64 ${name.split(' ')[0]}`,
+  ),
 ];

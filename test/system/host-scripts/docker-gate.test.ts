@@ -23,6 +23,7 @@ type Given = {
   readonly socket?: string;
   readonly docker?: string;
   readonly dockerHost?: string;
+  readonly schedstat?: string;
 };
 
 function read(given: Given, options?: ProbeOptions) {
@@ -37,6 +38,7 @@ function read(given: Given, options?: ProbeOptions) {
     docker: `[ $1 = --version ] || echo $1 >>{}/calls; ${given.docker ?? ANSWERS}`,
   });
   onTestFinished(host.remove);
+  host.write('proc/1/schedstat', given.schedstat ?? '');
   const peer = inventoryPeer({
     environmentFile: host.write('weave.env', given.dockerHost ? `DOCKER_HOST=${given.dockerHost}\n` : ''),
     weave: host.write('weave', `SCRIPT_VERSION="2.8.1"\necho weave >>${host.folder}/calls\n`, 0o755),
@@ -137,10 +139,29 @@ describe('during a reading', needs('Linux'), () => {
     expect(calls).toEqual(['inspect', 'version']);
   });
 
-  it('Docker is stopped, and gets no further call', () => {
-    const unit = `$([ -e {}/calls ] && echo ${STOPPED} || echo ${RUNS})`;
-    expect(read({ unit, docker: `sleep 0.2; ${ANSWERS}` }, EVERYTHING).calls).toEqual(['inspect']);
-  });
+  /** Reads a host whose slow Docker is stopped at its first call. Each `echo` to that file stands for a run of systemd. */
+  const callsAround = (whenAsked: string, whenStopped: string, schedstat = '') =>
+    read(
+      {
+        systemctl: `'show -p UnitPath') echo UnitPath={}/etc/systemd/system ;;`,
+        unit: `$(${whenAsked}; [ -e {}/calls ] && echo ${STOPPED} || echo ${RUNS})`,
+        schedstat,
+        docker: `${whenStopped}; sleep 0.2; ${ANSWERS}`,
+      },
+      EVERYTHING,
+    ).calls;
+  const runsSystemd = 'echo $$ >{}/proc/1/schedstat';
+
+  it.each([
+    ['systemd has run since its answer', runsSystemd, runsSystemd, '1 1 1\n'],
+    ["the kernel doesn't count the runs of systemd", 'true', 'true', ''],
+    ['the count stands still', 'true', 'true', '0 0 0\n'],
+  ])('Docker is stopped, and gets no further call, if %s', (_, whenAsked, whenStopped, schedstat) =>
+    expect(callsAround(whenAsked, whenStopped, schedstat)).toEqual(['inspect']),
+  );
+
+  it('systemd is not asked again while it has not run', () =>
+    expect(callsAround(runsSystemd, 'true')).toEqual(expect.arrayContaining(['ps', 'events', 'images'])));
 });
 
 it('leaves a running Docker alone while a person works on the host', () =>

@@ -15,7 +15,7 @@ function readSockets(processes: readonly Process[], stubs: Record<string, string
   const host = stubHost({
     id: 'echo 0',
     systemctl: `[ "$*" != 'show -p UnitPath' ] || echo UnitPath={}/etc/systemd/system`,
-    docker: `case "$*" in 'ps -q') echo a ;; *NetworkMode*) cat {}/processes ;; esac`,
+    docker: `case "$*" in ps*) echo 'a web "serve" Up 2 days on=bridge' ;; *NetworkMode*) cat {}/processes ;; inspect*) exit 1 ;; esac`,
     ...stubs,
   });
   onTestFinished(host.remove);
@@ -105,7 +105,7 @@ it.each([
 it.each([
   ['without root', { id: 'echo 1000' }, 'needs-root'],
   ['if Docker is down', { docker: 'exit 1' }, 'docker-down'],
-  ['if Docker fails to list its containers', { docker: '[ "$*" != "ps -q" ]' }, 'failed'],
+  ['if Docker fails to list its containers', { docker: '[ $1 != ps ] && echo {}' }, 'failed'],
 ])('knows no sockets %s', (_, stubs, reason) => {
   expect(readSockets([], stubs)).toMatchObject({ known: false, reason });
 });

@@ -10,7 +10,7 @@ import { stubHost } from '../../support/shell/stub-host.ts';
 type Texts = Record<string, string>;
 
 const RUNS = `'{"Status":"running","Running":true,"Pid":7} null'`;
-const HAS_IMAGE = 'images) echo weaveworks/weaveexec:2.8.1 ;;';
+const HAS_IMAGE = 'images) echo weaveworks/weaveexec:2.8.1 0123456789ab ;;';
 const docker = (more = HAS_IMAGE) =>
   `echo "$*" >>{}/docker-calls; case $1 in ${more} inspect) echo ${RUNS} ;; esac`;
 const weave = (body: string) =>

@@ -1,7 +1,7 @@
 # Part of probe-extended.sh: the applications that a stop of weave affects. Only a change reads them.
 #
-# Uses common.sh, docker.sh, $unit (unit.sh), $container and $config (container.sh), $more_units (the values of
-# --unit), and the variables in capitals from remote/applications.ts.
+# Uses common.sh, docker.sh, $unit (unit.sh), $container and $config (container.sh), inspect_listed (bridge.sh),
+# $more_units (the values of --unit), and the variables in capitals from remote/applications.ts.
 
 applications_awk=$(cat ./probe/applications.awk)
 
@@ -98,16 +98,6 @@ read_related_units() {
   unsettled=$(list_unsettled_services) && walk_units '' $needed $unsettled
 }
 
-# Prints a line for each container. Docker keeps silent about one that waits for an address, so a timeout here doesn't
-# mean that Docker is slow.
-list_container_states() {
-  ids=$(docker_within "$long_timeout" ps -aq) || return
-  [ -n "$ids" ] || return 0
-  states=$(docker_within "$long_timeout" inspect -f "$STATE_FORMAT" --type container $ids)
-  # The exit code is 1 if a container was deleted in between.
-  [ $? -le 1 ] && [ -n "$states" ] && printf '%s\n' "$states"
-}
-
 # emit_unit_error UNIT: prints the last line that a unit has logged since its start, apart from systemd's routine.
 emit_unit_error() {
   line=$($sudo $timeout journalctl -u "$1" -n 40 --no-pager -o cat | cut_lines | awk '
@@ -169,7 +159,8 @@ emit_applications() {
     if [ -L "$folder.wants/$unit" ] || [ -L "$folder.requires/$unit" ]; then emit enabled-by "$name"; fi
   done
 
-  states=$(list_container_states) || emit_unknown container-states failed docker
+  renew_gate
+  states=$(inspect_listed all "$STATE_FORMAT") || emit_unknown container-states failed docker
   text=$(printf '%s\n' '@ units' "$related" '@ commands' "$commands" '@ containers' "$states" | awk -v weave="$unit" -v router="$container" "$applications_awk") ||
     { emit_unknown related-units failed awk; emit_unknown container-states failed awk; text=; }
   printf '%s\n' "$text" | while IFS= read -r row; do

@@ -4,7 +4,7 @@
 # them into facts. Where awk needs a second look, it prints an `ask-...` line, which a function here answers.
 #
 # Uses common.sh, the formats in capitals from remote/containers.ts, and from container.sh:
-#   $plain_docker           the command that runs Docker, without its gate (docker.sh)
+#   $docker_variables       the unit's variables that say how to reach Docker
 #   $container, $state      the name of weave's container, and its state as JSON (empty if it could not be inspected)
 #   $config                 a line `- WORD` for each argument of that container
 #   $settings               weave's environment variables, as arguments for `env`
@@ -52,8 +52,8 @@ emit_firewall() {
   # This leaves weave's IP range in $value, for awk.
   running_option ipalloc-range
   # rules.sh lists the firewall's rules, and firewall.awk turns them into facts.
-  if can_ask_docker; then in_weave="$plain_docker exec $container"; else in_weave=false; fi
-  text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" $in_weave |
+  if [ "$docker_gate" = closed ] || is_docker_hung; then router=; else router=$container; fi
+  text=$(timed iptables $sudo $timeout ${docker_variables:+env} $docker_variables sh -c "$list_rules" rules "$root/proc" "$router" |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
   [ -n "$text" ] || { emit_unknown firewall failed awk; return; }
@@ -81,7 +81,7 @@ ask_router() {
 }
 
 # Prints the networks of weave's plugin, and their containers if the host has links of the plugin (`vethwl...`).
-# $has_plugin is set by emit_bridge, and $links, the output of `ip link`, by list_links_and_containers.
+# $has_plugin is set by emit_bridge, and $links, the output of `ip link`, by list_attachments.
 list_plugin_networks() {
   if [ "$has_plugin" != 1 ] && ! contains "$links" ' vethwl'; then return; fi
   networks=$(ask_docker network ls --format '{{.Name}}' --filter driver=weavemesh --filter driver=weave)
@@ -95,9 +95,9 @@ list_plugin_networks() {
   printf '\n@ endpoints-known\n'
 }
 
-# Prints the input of bridge.awk: sections that begin with `@ NAME`, and end with `@ NAME-known` if they are complete.
-# The links come before the containers, so that one that stops in between is in neither list.
-list_links_and_containers() {
+# Prints the sections of bridge.awk's input that must be read before the containers are listed: one that stops in
+# between is then not listed at all. A section begins with `@ NAME`, and ends with `@ NAME-known` if it is complete.
+list_attachments() {
   echo '@ links'
   links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
   if is_running; then
@@ -108,23 +108,66 @@ list_links_and_containers() {
     echo
     # The format in $DNS_NAMES_PATH also prints `uses-sleeve` if a connection has fallen back.
     case $names in *uses-sleeve*) list_fallback_details ;; esac
-    if wants names; then list_running host-names "$HOST_NAME_FORMAT"; fi
   fi
   list_plugin_networks
-  case $extras in *attached*) list_container_details ;; esac
-  echo '@ running'
+  # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
+  wants attached && contains "$links" ' weave: ' || return 0
+  read_images
+  would_pull || ! can_ask_docker || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; }
+}
+
+# Lists the containers, once for all questions about them. Sets $listing, $all_ids and $running_ids, and $has_listing
+# if Docker has answered.
+read_containers() {
+  has_listing= all_ids= running_ids=
   # Ask Docker only if it has answered before.
   [ -n "$state$listed" ] && listing=$(ask_docker ps --format "$RUNNING_FORMAT" -a) || return
-  printf '%s\n@ running-known\n' "$listing"
+  has_listing=yes
   # A sidecar, which runs in the network namespace of another container, has no network in Docker.
-  if contains "$listing$nl" " on=$nl"; then list_namespaces; fi
+  if contains "$listing$nl" " on=$nl"; then has_sidecar=yes; else has_sidecar=; is_for_change || return 0; fi
+  IFS=$nl
+  for line in $listing; do
+    all_ids="$all_ids ${line%% *}"
+    # The status follows the quoted command.
+    case ${line##*\" } in Up* | Restarting*) running_ids="$running_ids ${line%% *}" ;; esac
+  done
+  unset IFS
+}
+
+# inspect_listed all|running FORMAT: prints Docker's answer about these containers of the listing. Docker keeps silent
+# about one that waits for an address, so a timeout here doesn't mean that Docker is slow.
+inspect_listed() {
+  for attempt in first last; do
+    [ -n "$has_listing" ] || return
+    if [ "$1" = all ]; then ids=$all_ids; else ids=$running_ids; fi
+    [ -n "$ids" ] || return 0
+    answer=$(docker_within "$long_timeout" inspect -f "$2" --type container $ids)
+    code=$?
+    # The exit code is 1 if a container was deleted in between. Another may have taken its place.
+    [ $code = 1 ] && [ $attempt = first ] || break
+    read_containers
+  done
+  [ $code -le 1 ] && [ -n "$answer" ] && printf '%s\n' "$answer"
+}
+
+# Prints the other sections: the containers, and what a change needs of them.
+list_containers() {
+  if is_running && wants names; then list_running host-names "$HOST_NAME_FORMAT"; fi
+  if wants attached; then
+    echo '@ policies'
+    [ -z "$all_ids" ] || ask_docker inspect -f "$POLICY_FORMAT" --type container $all_ids
+  fi
+  echo '@ running'
+  [ -n "$has_listing" ] || return
+  printf '%s\n@ running-known\n' "$listing"
+  if [ -n "$has_sidecar" ]; then list_namespaces; fi
 }
 
 # list_running SECTION FORMAT: prints a section with a line for each running container, and leaves these in $inspected.
 list_running() {
   echo '@ gaps'
-  ids=$(ask_docker ps -q) || emit_unknown container-details failed 'docker ps'
-  inspect_details "$2" $ids
+  [ -n "$has_listing" ] || emit_unknown container-details failed 'docker ps'
+  inspect_details "$2" $running_ids
   inspected=$(printf '%s\n' "$inspected" | grep -E '^[0-9a-f]+ ')
   printf '@ %s\n%s\n' "$1" "$inspected"
 }
@@ -147,15 +190,6 @@ list_fallback_details() {
   ask_docker logs -t --since 15s --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
   echo '@ macs'
   ask_docker exec "$container" weaveutil container-addrs weave $(ask_docker ps -q) && echo '@ macs-known'
-}
-
-# Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every
-# container.
-list_container_details() {
-  # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
-  case $links in *' weave: '*) would_pull || ! can_ask_docker || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; } ;; esac
-  echo '@ policies'
-  ids=$(ask_docker ps -aq) && [ -n "$ids" ] && ask_docker inspect -f "$POLICY_FORMAT" --type container $ids
 }
 
 # Gives weave a second to finish attaching a new container, once in a reading.
@@ -224,9 +258,13 @@ inspect_details() {
 
 # emit_name_servers ID...: prints `name-servers SERVER,... ID...` for each list of servers.
 emit_name_servers() {
+  # They are fixed when a container is created.
+  stamp_text "$*"
+  reuse name-servers "$stamp" && return
   inspect_details "$NAME_SERVERS_FORMAT" "$@"
   printf '%s\n' "$inspected" |
-    awk '/^[0-9a-f]+ [^ ]+$/ { ids[$2] = ids[$2] " " substr($1, 1, 12) } END { for (servers in ids) print "= name-servers", servers ids[servers] }'
+    awk '/^[0-9a-f]+ [^ ]+$/ { ids[$2] = ids[$2] " " substr($1, 1, 12) } END { for (servers in ids) print "= name-servers", servers ids[servers] }' &&
+    [ "$inspect_code" = 0 ] && emit_stamp name-servers "$stamp"
 }
 
 # emit_failures ID...: prints those that Docker could not start.
@@ -273,8 +311,11 @@ emit_bridge() {
   if is_running; then emit_weave_dns; else has_plugin=0; fi
   # $pid is the JSON after `"Pid":`, such as `812,"ExitCode":0...`. Only its leading digits go to awk.
   pid=${state#*'"Pid":'}
-  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
-    -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=
+  [ -z "$state$listed" ] || renew_gate
+  attachments=$(list_attachments)
+  read_containers
+  text=$({ printf '%s\n' "$attachments"; list_containers; } | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge \
+    -v has_plugin=$has_plugin -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=
   [ -n "$text" ] || { emit_unknown bridge failed awk; emit_unknown containers failed awk; return; }
 
   # Go through awk's output by lines: answer its `ask-` lines, and pass on the facts.

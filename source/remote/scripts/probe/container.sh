@@ -49,6 +49,7 @@ emit_container() {
     docker_gate=closed
     return
   fi
+  stamp_daemon
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
   state=$(ask_docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
   # Save the exit code, and split the output: its first line is the state, and the rest is the config.
@@ -57,10 +58,9 @@ emit_container() {
   state=${state%%"$nl"*}
 
   if is_timeout "$code"; then emit_docker_outage hangs; return; fi
-  # Asked in this shell, the gate's answer also serves the background jobs.
-  if ! wants files && can_ask_docker; then emit_docker_version & fi
   if [ "$code" = 0 ]; then
     emit docker-state runs
+    emit_docker_version &
     emit container "$state"; emit_running_password; emit_running_arguments
     return
   fi
@@ -69,10 +69,16 @@ emit_container() {
   if containers=$(ask_docker ps -a --format '{{.Names}}'); then
     listed=yes
     emit docker-state runs
+    emit_docker_version &
     if has_container "$container"; then emit_unknown container inspect-failed "$code"
     else emit container-absent yes; fi
   elif is_timeout $?; then emit_docker_outage hangs
-  else emit_docker_outage; fi
+  else
+    # It may be Podman's command.
+    daemon_stamp=
+    emit_docker_version &
+    emit_docker_outage
+  fi
   emit_platform
 }
 

@@ -13,6 +13,9 @@ is_docker_hung() { read -r _ position </proc/self/fdinfo/7 && [ "$position" != 0
 # Whether a call of Docker is harmless, and may get an answer. Only an open gate is asked again within one reading.
 can_ask_docker() { [ "$docker_gate" != closed ] && ! is_docker_hung && { [ "$docker_gate" = free ] || may_call_docker; }; }
 
+# Asks the gate in this shell, so that the subshells which follow share its answer.
+renew_gate() { can_ask_docker || true; }
+
 # docker_within LIMIT ARGUMENT...: calls Docker, or else fails with 69. LIMIT is a prefix such as $timeout.
 docker_within() {
   can_ask_docker || return 69
@@ -32,6 +35,16 @@ ask_docker() {
   docker_code=$?
   if is_timeout $docker_code; then emit timed-out docker >&3; fi
   return $docker_code
+}
+
+# Sets $daemon_stamp, which differs for each run of Docker's daemon. It is empty if systemd doesn't vouch for that.
+stamp_daemon() {
+  daemon_stamp=
+  [ -n "$boot_id" ] && [ "$docker_address $docker_unit $docker_state" = 'default docker.service runs' ] || return 0
+  case $docker_shown in *ExecMainStartTimestampMonotonic=[1-9]*) ;; *) return 0 ;; esac
+  started=${docker_shown#*ExecMainStartTimestampMonotonic=}
+  # Another daemon, such as the snap's, may have bound the socket anew.
+  daemon_stamp=$boot_id-${started%%[!0-9]*}-$(stat -L -c %i-%Z "$root/var/run/docker.sock")
 }
 
 # Prints the units that Docker requires and lacks. While it starts, those are all that it still waits for.

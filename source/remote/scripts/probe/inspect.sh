@@ -114,7 +114,6 @@ emit_userspace() {
 inspect() {
   emit_fence_state
   if wants job; then emit_job; fi
-  emit_userspace
   emit_hooks
   if wants ready; then emit_ready; fi
   emit_unit_files
@@ -125,7 +124,8 @@ inspect() {
   if wants applications; then emit_applications; fi
   if wants sockets; then emit_sockets; fi
   if wants placement; then emit_placements; fi
-  if [ -n "$will_start" ]; then emit_images & fi
+  if [ -n "$will_start" ] || wants trial || wants upgrade; then read_images; fi
+  if [ -n "$will_start" ]; then emit_images; fi
   if wants trial; then emit_weave_trial & fi
   emit_write_trials
   emit_protected_files

@@ -1,15 +1,14 @@
 # Part of probe.sh, run as root: prints the rules of every firewall of the host, as the input of firewall.awk.
 #
-# Arguments: the path of /proc, and then the command that runs a program in weave's container.
+# Arguments: the path of /proc, and the name of weave's container, which is empty if Docker must not be asked.
 # Output:    the rules of the host's default iptables, and `@ known` if that list is complete. Then those of each other
 #            firewall, after a line `@ iptables-legacy`, `@ iptables-nft` or `@ nftables FAMILY TABLE`.
 #            `@ failed PROGRAM` reports a program that is installed, but could not list its rules.
 #            `@ misprints` says that the host's iptables is too old for weave's rules.
 
-proc=$1
-shift
-in_weave=$*
+proc=$1 container=$2
 
+. ./lib/docker.sh
 . ./lib/modules.sh
 
 # Whether a text has the version of an iptables that knows nf_tables, but not how 1.8.8 stores ports and marks there.
@@ -17,7 +16,6 @@ is_before_188() { case $1 in *' v1.8.'[0-7]' '*) return 0 ;; *) return 1 ;; esac
 
 # save_rules PROGRAM: prints what PROGRAM-save lists. An old one silently omits parts of the rules that a newer one has
 # written, so that they seem to drop far more. The iptables that wrote weave's rules then lists all rules instead.
-# shellcheck disable=SC2086 # The prefix has several words.
 save_rules() {
   # Without its module, nf_tables has no rules.
   if would_load_nft "$proc" "$1"; then return 0; fi
@@ -26,7 +24,7 @@ save_rules() {
   if is_before_188 "$rules"; then
     case $("$1" -V)$rules in
     *'(nf_tables)'*W[Ee][Aa][Vv][Ee]*)
-      by_weave=$($in_weave iptables-nft-save) || { echo '@ misprints'; return 1; }
+      [ -n "$container" ] && by_weave=$(gated docker exec "$container" iptables-nft-save) || { echo '@ misprints'; return 1; }
       if ! is_before_188 "$by_weave"; then echo '@ misprints'; rules=$by_weave; fi ;;
     esac
   fi

@@ -3,17 +3,21 @@
 # Uses, besides common.sh and the arguments of probe.sh:
 #   $container           the name of weave's container (container.sh)
 #   $settings            the unit's variables for Docker and weave, as NAME=VALUE words (container.sh)
+#   $daemon_stamp        the stamp of Docker's daemon (docker.sh)
 #   $release             the SCRIPT_VERSION of the weave script, perhaps in quotes (probe.sh)
 #
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
 # empty, and $root is empty except in the demo.
 
-# Prints the version of Docker and of its API, and whether it really is Podman.
+# Prints the version of Docker and of its API, its architecture, and whether it really is Podman.
 emit_docker_version() {
-  version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}') &&
+  reuse docker-version "$daemon_stamp" && return
+  if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}{{println}}{{.Server.Arch}}'); then
     emit docker "${version%%"$nl"*}"
-  # Docker never had the versions 2 to 9, which Podman has.
-  case $version in 1.* | [1-9][0-9].*) return ;; esac
+    case $version in *"$nl"*) emit architecture "${version##*"$nl"}" ;; esac
+    # Docker never had the versions 2 to 9, which Podman has.
+    case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$daemon_stamp"; return ;; esac
+  fi
   case $(exec 2>&1; $timeout docker --version; ask_docker version) in *[Pp]odman*) emit podman yes ;; esac
 }
 
@@ -56,11 +60,16 @@ emit_openvswitch() {
   fi
 }
 
-list_images() { ask_docker images --format '{{.Repository}}:{{.Tag}}'; }
+# Sets $images to a line `NAME ID` for each image, and $has_images if Docker has listed them.
+read_images() {
+  renew_gate
+  has_images=yes
+  images=$(ask_docker images --format '{{.Repository}}:{{.Tag}} {{.ID}}') || has_images= images=
+}
 
 # Prints weave's images on the host, without their owner.
 emit_images() {
-  images=$(list_images) || return
+  [ -n "$has_images" ] || return
   emit images-known yes
   for image in $images; do case ${image##*/} in weave:* | weaveexec:*) emit image "${image##*/}" ;; esac; done
 }
@@ -70,7 +79,7 @@ emit_images() {
 # sed finds the first such line, and deletes everything up to `:-`, the closing brace and any quotes.
 image_owner() { $sudo sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$1"; }
 
-# Whether a call of the weave script would make Docker pull its image. A probe must change nothing.
+# Whether a call of the weave script would make Docker pull its image, by read_images. A probe must change nothing.
 would_pull() (
   # Work out the image's name as the weave script does, in a subshell with the unit's variables.
   for word in $settings; do export "${word?}"; done
@@ -78,7 +87,7 @@ would_pull() (
   [ "$tag" != unreleased ] || tag=latest
   owner=${DOCKERHUB_USER:-$(image_owner "$weave")}
   wanted=${owner#docker.io/}/weaveexec:${WEAVE_VERSION:-$tag}
-  case $nl$(list_images)$nl in *"$nl$wanted$nl"* | *"${nl}docker.io/$wanted$nl"*) return 1 ;; esac
+  case $nl$images in *"$nl$wanted "* | *"${nl}docker.io/$wanted "*) return 1 ;; esac
 )
 
 # Prints the folders in which Docker keeps its data, one on each line.

@@ -9,7 +9,8 @@
 . ./lib/in-weave.sh
 
 endpoint=$(cat ./traffic/endpoint.sh)
+# Asked in this shell, the gate's answer also serves the subshell.
 # shellcheck disable=SC2046 # One word for each container.
-gated docker inspect -f "$1" --type container $(gated docker ps -aq 2>/dev/null) 2>/dev/null
+may_call_docker && gated docker inspect -f "$1" --type container $(gated docker ps -aq 2>/dev/null) 2>/dev/null
 # Run the script in weave's container, in new PID and network namespaces (`unshare -pfn`).
 in_weave -pfn "slowness=${slowness:-1}; $endpoint" endpoint "$2" "$WEAVE_HTTP_ADDR" "${DOCKER_BRIDGE:-docker0}" "$3"

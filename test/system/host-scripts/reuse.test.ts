@@ -1,0 +1,166 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../source/disk/clock.ts';
+import { knownValue } from '../../../source/host/facts/known.ts';
+import type { HostFacts } from '../../../source/host/host-facts.ts';
+import type { RemoteShell } from '../../../source/ports.ts';
+import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { readHost } from '../../../source/session/read-host.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { needs } from '../../support/runner/requirements.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const listed = (id: string) => `${id} web "/w/w serve" Up 5 minutes on=bridge`;
+
+/** What the programs of the host answer, by the file that they print. */
+const ANSWERS = {
+  daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=7',
+  version: '28.5.2 1.24 1.51\namd64',
+  images: 'site/weave:2.9.0 aaaaaaaaaaaa',
+  image: 'amd64 site/weave:2.9.0',
+  listing: listed('111111111111'),
+  servers: '111111111111 172.17.0.1,',
+  policy: '  Installed: 28.5.2\n  Candidate: 29.0.1',
+  'boot-id': 'b1',
+  'var/lib/dpkg/status': 'docker-ce',
+  'var/lib/apt/lists/docker_Packages': 'docker-ce',
+};
+type Answers = Partial<
+  Record<keyof typeof ANSWERS | 'var/run/docker.sock' | 'etc/apt/preferences.d/pin', string>
+>;
+
+/** Opens a host with one container on weave. Each reading notes the costly questions that it has asked. */
+function openHost() {
+  const host = stubHost({
+    systemctl: `case "$*" in
+      'show docker.service'*) cat {}/daemon ;;
+      'show -p UnitPath') echo UnitPath={}/etc/systemd/system ;;
+      'show weave.service'*) echo LoadState=not-found ;;
+    esac`,
+    docker: `answer() { echo $1 >>{}/asked; grep . {}/$1; }
+    case "$*" in
+      version*) answer version ;;
+      'image inspect'*) answer image ;;
+      *HostConfig.Dns*) answer servers ;;
+      images*) cat {}/images ;;
+      ps*) cat {}/listing ;;
+      'network ls'*) echo weave ;;
+      'network inspect'*) echo "$(head -c 12 {}/listing) eeeeeeeee 10.32.0.1/12" ;;
+      inspect*) echo '{"Status":"running","Running":true} {"Name":"no"}' ;;
+    esac`,
+    ip: `[ "$*" != '-o link show' ] || echo '9: vethwleeeeeee@if8: <UP> mtu 1376 master weave state UP'`,
+    'apt-cache': 'echo policy >>{}/asked; grep . {}/policy',
+  });
+  onTestFinished(host.remove);
+  const change = (answers: Answers) => {
+    for (const [file, text] of Object.entries(answers)) host.write(file, `${text}\n`);
+  };
+  change(ANSWERS);
+  host.write('proc/1/cgroup', '0::/init.scope\n');
+  const peer = inventoryPeer({
+    stateDir: join(host.folder, 'state'),
+    bootIdFile: join(host.folder, 'boot-id'),
+  });
+  const shell: RemoteShell = {
+    read: async (command) => ({ kind: 'exited', code: 0, stderr: '', took: 1, ...host.run(command) }),
+  };
+  const read = async (salt: string) => {
+    const log = host.write('asked', '');
+    const command = readHostCommand(peer, salt, { upgrade: true, packages: true });
+    const reading = await readHost(shell, peer, command, systemClock);
+    if (reading.kind !== 'facts') throw new Error(reading.why.text);
+    const asked = [...new Set(readFileSync(log, 'utf8').match(/\w+/g))].toSorted();
+    return { asked, seen: reusable(reading.facts) };
+  };
+  return { change, read };
+}
+
+const reusable = ({ docker, upgrade, containers, dockerUpdate }: HostFacts) => ({
+  docker: docker.known && docker.value !== 'podman' ? docker.value.version : null,
+  architecture: knownValue(upgrade)?.architecture,
+  image: knownValue(upgrade)?.images?.get('site/weave:2.9.0'),
+  servers: knownValue(containers)?.attached[0]?.nameServers,
+  dockerUpdate,
+});
+
+const FIRST = {
+  docker: '28.5.2',
+  architecture: 'amd64',
+  image: 'amd64',
+  servers: ['172.17.0.1'],
+  dockerUpdate: '29.0.1',
+};
+const NEW_DOCKER = { version: '29.0.1 1.44 1.52\namd64' };
+const NEW_CANDIDATE = { policy: '  Installed: 28.5.2\n  Candidate: 29.3.0' };
+
+describe('the reading under the lock', needs('Linux'), () => {
+  it("has the plan's facts without asking again, if nothing has changed", async () => {
+    const { read } = openHost();
+    expect(await read('plan')).toEqual({ asked: ['image', 'policy', 'servers', 'version'], seen: FIRST });
+    expect(await read('change')).toEqual({ asked: [], seen: FIRST });
+  });
+
+  it.each<[string, Answers, string, object]>([
+    [
+      'a new daemon of Docker',
+      { ...NEW_DOCKER, daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=8' },
+      'version',
+      { docker: '29.0.1' },
+    ],
+    ['a reboot', { ...NEW_DOCKER, 'boot-id': 'b2' }, 'version', { docker: '29.0.1' }],
+    [
+      'another daemon at the socket',
+      { ...NEW_DOCKER, 'var/run/docker.sock': '' },
+      'version',
+      { docker: '29.0.1' },
+    ],
+    [
+      'another image with the same name',
+      { images: 'site/weave:2.9.0 bbbbbbbbbbbb', image: 'arm64 site/weave:2.9.0' },
+      'image',
+      { image: 'arm64' },
+    ],
+    [
+      'a container that was created anew',
+      { listing: listed('222222222222'), servers: '222222222222 10.0.0.53,' },
+      'servers',
+      { servers: ['10.0.0.53'] },
+    ],
+    [
+      'new package lists',
+      { ...NEW_CANDIDATE, 'var/lib/apt/lists/docker_Packages': 'docker-ce 29.3' },
+      'policy',
+      { dockerUpdate: '29.3.0' },
+    ],
+    [
+      'a new pin',
+      { ...NEW_CANDIDATE, 'etc/apt/preferences.d/pin': '' },
+      'policy',
+      { dockerUpdate: '29.3.0' },
+    ],
+  ])('notices %s', async (_, answers, question, news) => {
+    const { read, change } = openHost();
+    await read('plan');
+    change(answers);
+    expect(await read('change')).toEqual({ asked: [question], seen: { ...FIRST, ...news } });
+  });
+
+  it("asks a Docker again that systemd doesn't run", async () => {
+    const { read, change } = openHost();
+    change({ daemon: 'LoadState=not-found' });
+    await read('plan');
+    expect((await read('change')).asked).toEqual(['version']);
+  });
+
+  it.each(['version', 'image', 'servers', 'policy'] as const)(
+    'asks again after `%s` has failed',
+    async (question) => {
+      const { read, change } = openHost();
+      change({ [question]: '' });
+      await read('plan');
+      change({ [question]: ANSWERS[question] });
+      expect(await read('change')).toEqual({ asked: [question], seen: FIRST });
+    },
+  );
+});
