@@ -21,7 +21,7 @@ import type { SavedState } from './saved-state.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { warningOfObservers } from './steps/observers.ts';
-import { probeOptionsFor } from './steps/reads.ts';
+import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
 import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
 import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
@@ -69,7 +69,10 @@ const withExtendedPreCheck = (
     reads: [...readsOn(hostAddresses(hosts)), ...readsOn(cutOff, 'sockets'), ...(first.reads ?? [])],
   };
   const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
-  return [writesFiles ? withLookAhead(preCheck, rest, stepsOf) : preCheck, ...withFinalReadOfFiles(rest)];
+  return [
+    writesFiles ? withLookAhead(preCheck, rest, stepsOf) : preCheck,
+    ...withWholeFinalReadings(withFinalReadOfFiles(rest)),
+  ];
 };
 
 /**

@@ -51,6 +51,8 @@ export type ExtraFact = Extra | 'backups';
 export type HostRead = {
   readonly host: HostAddress;
   readonly extraFacts?: readonly ExtraFact[];
+  /** Set if it needs less than the usual facts: see `readsOnlyFiles`. */
+  readonly onlyFiles?: true;
   /** The entries of PEERS that the host must resolve and connect to, with the port of each. */
   readonly entries?: (view: ClusterView | undefined) => ReadonlyMap<string, number>;
   /** A file beside which a write is tried. */
@@ -110,6 +112,15 @@ export const readsOn = (
   hosts: readonly HostAddress[],
   ...extraFacts: readonly ExtraFact[]
 ): readonly HostRead[] => hosts.map((host) => (extraFacts.length === 0 ? { host } : { host, extraFacts }));
+
+/**
+ * Returns the check as one that needs only the account, the unit, the files and weave's own container. If all checks of
+ * a step say so, the reading leaves out the firewall, the bridge, the other containers and the disks.
+ */
+export const readsOnlyFiles = (original: Check): Check => ({
+  ...original,
+  reads: original.reads?.map((read) => ({ ...read, onlyFiles: true })),
+});
 
 /** Creates a check for which these hosts are read first. */
 export const checkOn = (reads: Reads, ...given: Parameters<typeof check>): Check =>

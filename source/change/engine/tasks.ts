@@ -1,3 +1,4 @@
+import { memoize } from '../../base/memoize.ts';
 import { formatDuration } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -181,7 +182,7 @@ const shownPhase = (
  * Groups the steps of a run into the tasks that the operator sees, without the pre-check and steps that have
  * nothing to do.
  */
-export const buildTasks = (run: Run): readonly Task[] => {
+export const buildTasks = memoize((run: Run): readonly Task[] => {
   const all = allSteps(run);
   const groups: Step[][] = [];
   for (const step of stepsWithWork(run)) {
@@ -203,7 +204,7 @@ export const buildTasks = (run: Run): readonly Task[] => {
       note: taskNote(steps, phases),
     };
   });
-};
+});
 
 /** Returns the tasks that the operator confirms: all but those that only run checks. */
 export const tasksToConfirm = (tasks: readonly Task[]): readonly Task[] =>

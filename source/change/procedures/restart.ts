@@ -87,7 +87,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         // Weave reads its file at this start. Another port, say, would cut it off.
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
         clocksInSync(all),
-        ...restartWarnings(id),
+        ...restartWarnings(id, pauseForReboot),
         ...(pauseForReboot ? [trafficOutlastsReboot([id])] : []),
         pauseForReboot ? warnOfContainersAtMaintenance([id]) : warnOfContainersAtRestart([id]),
       ],

@@ -35,11 +35,11 @@ import type { Turn } from '../steps/turn.ts';
 
 /**
  * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, or may come back with
- * another version. They also read the host's packages, because a reboot may update Docker.
+ * another version. Before work on the host, which may update Docker, they also read its packages.
  */
-export const restartWarnings = (id: HostAddress): readonly Check[] => [
+export const restartWarnings = (id: HostAddress, pauseForReboot: boolean): readonly Check[] => [
   enabledAtBoot(id),
-  withReads(readsOn([id], 'packages'), restartsWithSameVersion(id)),
+  withReads(pauseForReboot ? readsOn([id], 'packages') : [], restartsWithSameVersion(id)),
 ];
 
 type Options = Pick<Restart, 'mustReboot'> & {
@@ -92,7 +92,7 @@ export const rollingRestart = (
       warnOfRiskyStart(all),
       warnOfClosedPorts(all, all),
       warnOfOnlyRelay(all),
-      ...all.flatMap(restartWarnings),
+      ...all.flatMap((id) => restartWarnings(id, pauseForReboot)),
       ...(pauseForReboot ? [trafficOutlastsReboot(all)] : []),
       pauseForReboot ? warnOfContainersAtMaintenance(all) : warnOfContainersAtRestart(all),
       // One peer stands for all, since only one is stopped at a time.

@@ -15,7 +15,7 @@ import { type Assignments, mustHideBackup } from '../../host/startup/settings-ed
 import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
 import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
-import type { CheckContext } from '../checks/check.ts';
+import { type CheckContext, readsOnlyFiles } from '../checks/check.ts';
 import { copiedEnvironmentText, prepareConfigCopy, sourceFile } from '../checks/config/config-copy.ts';
 import {
   canWriteCopiedFile,
@@ -252,9 +252,13 @@ export const copyEnvironmentFileStep = (
     label: 'write PEERS',
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on: id,
-    preconditions: [...canRunAsRoot(id), canWriteCopiedFile(from, id, path), ...preconditions, ...copyChecks],
+    preconditions: [
+      ...[...canRunAsRoot(id), canWriteCopiedFile(from, id, path)].map(readsOnlyFiles),
+      ...preconditions,
+      ...copyChecks,
+    ],
     action,
-    postconditions: [fileWritten(id, path, written)],
+    postconditions: [readsOnlyFiles(fileWritten(id, path, written))],
     undo,
     ...overrides,
   });
@@ -296,7 +300,7 @@ export const retireEnvironmentFileStep = ({ target, id: runId }: TargetedInput):
     why: msg`Without its file, a start by hand can't bring ${hostRef(id)} back.`,
     on: id,
     optional: msg`only if ${hostRef(id)} will be deleted or reinstalled`,
-    preconditions: canRunAsRoot(id),
+    preconditions: canRunAsRoot(id).map(readsOnlyFiles),
     action: {
       kind: 'command',
       command: (context) => {
@@ -316,7 +320,7 @@ export const retireEnvironmentFileStep = ({ target, id: runId }: TargetedInput):
         return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
       },
     },
-    postconditions: [fileRetired(id, target.environmentFile)],
+    postconditions: [readsOnlyFiles(fileRetired(id, target.environmentFile))],
     undo: (context) => {
       const path = currentFile(context)?.path ?? target.environmentFile;
       return undoByCommands(id, ...restoreFileCommands(target, path, runId, hidesBackup(context)));

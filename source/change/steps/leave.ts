@@ -6,7 +6,7 @@ import { isReset } from '../../host/peer-state.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
 import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
-import { type Check, type CheckContext, passesIf, readsOn } from '../checks/check.ts';
+import { type Check, type CheckContext, passesIf, readsOn, readsOnlyFiles } from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
@@ -129,7 +129,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
           noPendingAllocations(all),
           unitDisabled(id),
           warnIfNoUnit(id),
-          allPeerListsEditable(others),
+          readsOnlyFiles(allPeerListsEditable(others)),
         ],
         action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART], weave: 'resets' }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],

@@ -12,7 +12,7 @@ import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { passesIf } from '../checks/check.ts';
+import { passesIf, readsOnlyFiles } from '../checks/check.ts';
 import { lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
 import { addressesValid } from '../checks/membership/new-hosts.ts';
 import {
@@ -110,8 +110,7 @@ const updatePeerListStep = (
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
     optional: manualEditReason,
     ifLeftOut: awayReason,
-    readsOnlyFiles: true,
-    preconditions: [peerListEditable(on, isAlone)],
+    preconditions: [readsOnlyFiles(peerListEditable(on, isAlone))],
     action: {
       ...action,
       command: (context) => {
@@ -128,7 +127,7 @@ const updatePeerListStep = (
         msg`${hostRef(on)} is leaving, and needs no PEERS`,
       ),
       ...add.map((id) => hasNoTombstone(on, id)),
-    ],
+    ].map(readsOnlyFiles),
     undo,
   });
 };

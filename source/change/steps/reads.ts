@@ -2,13 +2,22 @@ import { memoize } from '../../base/memoize.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
-import type { Check, HostRead } from '../checks/check.ts';
-import { commandOf, maintenanceOf, type Step, stepHosts } from './step.ts';
+import { type Check, type HostRead, readsOn } from '../checks/check.ts';
+import {
+  alsoReading,
+  commandOf,
+  FINAL_CHECK_ID,
+  maintenanceOf,
+  type Step,
+  stepHosts,
+  trafficOf,
+} from './step.ts';
 
 // Works out what to fetch from the hosts before a step's checks run. Steps and checks declare their needs as
 // `HostRead`s. Each names a host, whose usual facts are then fetched by the probe script, and may add:
 // - `extraFacts`: facts that are fetched only on request, because they are slow to read or reveal secrets
 // - `entries`: entries of weave's peer list that the host must try to connect to, each with its port
+// - `onlyFiles`: the costly half of the usual facts is not needed
 // - `mayBeOld`: the facts from the last probe will do, so this need causes no new probe
 
 /** Returns the host reads that these checks declare. */
@@ -16,9 +25,15 @@ const checkReads = (checks: readonly Check[]): readonly HostRead[] =>
   checks.flatMap(({ reads = [] }) => reads);
 
 /** Returns the host reads of a step: its own, and those that its checks declare. */
-const stepReads = (step: Step): readonly HostRead[] => [
+const stepReads = memoize((step: Step): readonly HostRead[] => [
   ...(step.reads ?? []),
   ...checkReads([...step.preconditions, ...step.postconditions, ...(commandOf(step)?.retryChecks ?? [])]),
+]);
+
+/** Returns the reads that verify a step's action. What only allowed the action has been seen. */
+const verifyingReads = (step: Step): readonly HostRead[] => [
+  ...(step.reads ?? []),
+  ...checkReads(step.postconditions),
 ];
 
 const isExtraRead = ({ extraFacts = [], entries, writes, occasion }: HostRead): boolean =>
@@ -33,9 +48,9 @@ export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
   ),
 ]);
 
-/** Returns those of them that must be read after the step's action. What only allowed the action has been seen. */
+/** Returns those of them that must be read after the step's action. */
 export const hostsToVerify = memoize((step: Step): readonly HostAddress[] => {
-  const needed = [...(step.reads ?? []), ...checkReads(step.postconditions)].map(({ host }) => host);
+  const needed = verifyingReads(step).map(({ host }) => host);
   return hostsToRead(step).filter((host) => needed.includes(host) || stepHosts(step).includes(host));
 });
 
@@ -64,6 +79,22 @@ const extraReadsByHost = memoize((steps: readonly Step[]) =>
 );
 
 /**
+ * Whether a reading of a host's files is enough for the step at `at`, and for the rest of its group, which the same
+ * question covers. A step without a command judges whole hosts, and saves what it sees.
+ */
+function needsOnlyFiles(steps: readonly Step[], host: HostAddress, at: number, isVerifying = false): boolean {
+  const step = steps[at];
+  if (step === undefined || commandOf(step) === undefined) return false;
+  const restOfGroup = steps.slice(at + 1).filter(({ group }) => group && group.id === step.group?.id);
+  const reads = [
+    ...(isVerifying ? verifyingReads(step) : stepReads(step)),
+    ...restOfGroup.flatMap(stepReads),
+  ];
+  const ofHost = reads.filter((read) => read.host === host);
+  return ofHost.length > 0 && ofHost.every(({ onlyFiles }) => onlyFiles);
+}
+
+/**
  * Returns the extras to fetch from a host at the step with the index `at`: those of that step, and those that later
  * steps need early. The first step, the pre-check, fetches all extras, because it also tries the later steps.
  */
@@ -77,9 +108,6 @@ export const probeOptionsFor = (
   const reads = (extraReadsByHost(steps).get(host) ?? []).filter(
     ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && isUsedEarly),
   );
-  const isOnlyEdited =
-    steps[at]?.readsOnlyFiles && steps.some(({ on, readsOnlyFiles }) => readsOnlyFiles && on === host);
-  if (isOnlyEdited && reads.length === 0) return { files: true };
   // A person may stop Docker at any moment of their work.
   const step = steps[at];
   const isWorkedOn = step && maintenanceOf(step)?.host === host;
@@ -94,7 +122,7 @@ export const probeOptionsFor = (
   const units = [...new Set(reads.flatMap((read) => read.units ?? []))];
   // A plan never leaves its pre-check, and so never runs a hook.
   const occasion = isPreCheck || isVerifying ? undefined : reads.find((read) => read.occasion)?.occasion;
-  return {
+  const extras: ProbeOptions = {
     ...(occasion && { ready: true, occasion }),
     ...(units.length > 0 && { units }),
     ...(writes.length > 0 && { writes }),
@@ -105,6 +133,8 @@ export const probeOptionsFor = (
       portOf: (entry) => portByEntry.get(entry) ?? 0,
     }),
   };
+  const isEnough = Object.keys(extras).length === 0 && needsOnlyFiles(steps, host, at, isVerifying);
+  return isEnough ? { files: true } : extras;
 };
 
 /** Whether a reading with the options `given` has every fact that one with the options `wanted` would have. */
@@ -117,4 +147,15 @@ export function readsAllOf(given: ProbeOptions, wanted: ProbeOptions): boolean {
     writes.every((path) => given.writes?.includes(path)) &&
     units.every((name) => given.units?.includes(name))
   );
+}
+
+/** Makes a final check that tests traffic read those of its hosts whole of which earlier steps may have read only the files. */
+export function withWholeFinalReadings(steps: readonly Step[]): readonly Step[] {
+  const partlyRead = new Set(
+    steps.flatMap(stepReads).flatMap(({ host, onlyFiles }) => (onlyFiles ? host : [])),
+  );
+  return steps.map((step) => {
+    const hosts = step.id === FINAL_CHECK_ID && trafficOf(step)?.hosts.filter((host) => partlyRead.has(host));
+    return hosts ? alsoReading(step, readsOn(hosts)) : step;
+  });
 }

@@ -87,8 +87,6 @@ export type Step = {
   };
   /** What must be read besides what its checks declare, because its action or its saved state relies on it. */
   readonly reads?: readonly HostRead[];
-  /** Set if its checks look only at the files of its host, so that the costly parts of a reading are left out. */
-  readonly readsOnlyFiles?: true;
   /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
   readonly preconditions: readonly Check[];
   /**

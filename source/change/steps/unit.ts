@@ -9,7 +9,7 @@ import { withSystemdFile, withUnitFile, withUnitState } from '../../host/predict
 import type { Command } from '../../remote/command.ts';
 import { type FileMode, fileUnchangedCodes, writeSystemdFile, writeUnit } from '../../remote/edit-file.ts';
 import { guideUnit, hasPlainUnitPaths, unitDisable, unitName, unitText } from '../../remote/unit.ts';
-import type { CheckContext } from '../checks/check.ts';
+import { type CheckContext, readsOnlyFiles } from '../checks/check.ts';
 import { copiedUnitFileText, prepareConfigCopy, sourceFile } from '../checks/config/config-copy.ts';
 import { warnOfHiddenContent } from '../checks/config/copied-files.ts';
 import {
@@ -201,8 +201,8 @@ const copyUnitFileStep = (
       ...(path === null ? [unitReplaceable(currentCopy, host)] : []),
       copiedUnitIsPortable(from, id, (context) => unitChange(context)?.text),
       warnOfHiddenContent(from, diff),
-    ],
-    postconditions: [unitWritten(id, diff)],
+    ].map(readsOnlyFiles),
+    postconditions: [readsOnlyFiles(unitWritten(id, diff))],
     ...overrides,
   });
 };

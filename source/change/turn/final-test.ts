@@ -9,7 +9,6 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeMissingApplications, describeUncompared } from '../applications/problems.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { hostsWhere } from '../checks/host-lookup.ts';
 import { gapsOfHosts } from '../checks/hosts.ts';
 import {
   describeTrafficFaults,
@@ -90,9 +89,7 @@ function captureRemainingProblems(
     ...after.flatMap((id) => describeLostAdditions(context, id)),
   ]);
   const unproved = context.traffic && toLines(describeMissingProof(context.traffic.test, after, context));
-  // A reading for the edit of a file leaves most facts out on purpose.
-  const fullyAsked = hostsWhere(context, after, ({ path }) => path !== undefined);
-  const gaps = toLines(describeGaps(gapsOfHosts(context, fullyAsked)));
+  const gaps = toLines(describeGaps(gapsOfHosts(context, after)));
   return endState.write({ trafficFaults, untested, lostContainers, unproved, gaps });
 }
 

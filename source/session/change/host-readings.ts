@@ -1,3 +1,4 @@
+import { showsPath } from '../../change/checks/network/tested-path.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
@@ -11,6 +12,7 @@ export const createHostReadings = (
   onReading: () => void,
 ) => {
   const readings = new Map<HostAddress, HostReading>();
+  const readingsWithPath = new Map<HostAddress, HostReading>();
   const underWay = new Set<HostAddress>();
   const readAgain = new Set<HostAddress>();
 
@@ -28,6 +30,7 @@ export const createHostReadings = (
       void readHost(host).then((result) => {
         underWay.delete(host);
         readings.set(host, result);
+        if (result.kind === 'facts' && showsPath(result.facts)) readingsWithPath.set(host, result);
         if (hasEnded()) return;
         if (readAgain.delete(host)) read([host]);
         onReading();
@@ -35,5 +38,5 @@ export const createHostReadings = (
     }
   };
 
-  return { latest: () => new Map(readings), read };
+  return { latest: () => new Map(readings), latestWithPath: () => new Map(readingsWithPath), read };
 };

@@ -99,6 +99,7 @@ export const startInspector = (
     clock,
     context,
     read: readings.read,
+    readingsWithPath: readings.latestWithPath,
     untilKnown,
     onResult: publish,
   });

@@ -23,6 +23,8 @@ type StepTrafficParts = {
   readonly clock: Clock;
   readonly context: () => CheckContext;
   readonly read: (hosts: readonly HostAddress[]) => void;
+  /** Returns the last reading of each host that had its firewall and its bridge. */
+  readonly readingsWithPath: () => CheckContext['readings'];
   /**
    * Waits until these hosts have been read and polled at `since` or later. Resolves with false if that takes too long.
    */
@@ -62,6 +64,7 @@ export const createStepTraffic = ({
   clock,
   context,
   read,
+  readingsWithPath,
   untilKnown,
   onResult,
 }: StepTrafficParts) => {
@@ -90,14 +93,20 @@ export const createStepTraffic = ({
     const isRead = await untilKnown(hosts, askedAt);
     // During the wait, a host may have begun or ceased to answer, so the hosts are compared again.
     if (!isRead || !coversSameHosts()) return null;
-    return isPathAsTested(contextAtTest, context(), request.hosts) ? test : null;
+    const now = context();
+    const readings = new Map([
+      ...readingsWithPath(),
+      ...[...now.readings].filter(([id]) => hosts.includes(id)),
+    ]);
+    return isPathAsTested(contextAtTest, { ...now, readings }, request.hosts) ? test : null;
   };
 
   const sendPackets = async (traffic: StepTraffic, send: TrafficTester): Promise<TrafficTest> => {
     const before = context();
     const request = requestFor(traffic, before);
+    const tested = { ...before, readings: readingsWithPath() };
     const test = await send(request);
-    lastPassed = trafficVerdict(test) === 'ok' ? { request, test, context: before } : null;
+    lastPassed = trafficVerdict(test) === 'ok' ? { request, test, context: tested } : null;
     return test;
   };
 

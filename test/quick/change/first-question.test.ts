@@ -3,10 +3,11 @@ import { describeChange } from '../../../source/change/describe/describe.ts';
 import { resumeRun } from '../../../source/change/engine/open-run.ts';
 import { currentStep } from '../../../source/change/engine/run-update.ts';
 import { readsAllOf } from '../../../source/change/steps/reads.ts';
+import type { Command } from '../../../source/remote/command.ts';
 import type { ProbeOptions } from '../../../source/remote/read-host.ts';
 import type { ActiveChange, ChangeRequest } from '../../../source/session/change/model.ts';
 import { isChange } from '../../simulation/world/host.ts';
-import { begin } from '../../support/change/change-test.ts';
+import { begin, run } from '../../support/change/change-test.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
 import { changeOf, five } from '../../support/plans/steps.ts';
 
@@ -106,4 +107,30 @@ it.each<[string, ProbeOptions, ProbeOptions, boolean]>([
   ['another port was tried', port(1), port(2), false],
 ])('whether a reading serves a later step if %s', (_, given, wanted, serves) => {
   expect(readsAllOf(given, wanted)).toBe(serves);
+});
+
+describe('a peer that only gets a new list', () => {
+  it.each([
+    ['add-peer', 3, ['upgrade', 'files', 'files', '-']],
+    ['remove-peer', 2, ['ssh,applications', 'files', 'files', 'files', '-']],
+  ] as const)(
+    'is read whole only at both ends of %s, and has two traffic tests',
+    async (kind, index, extras) => {
+      const site = await openSite({ peers: 3 });
+      const sent: Command[] = [];
+      const console = openConsole('anna', {
+        tapOf: (host) => (command) => {
+          if (host === site.hosts[1] && command.name === 'traffic') sent.push(command);
+          return { started: () => {}, ran: () => {}, answered: () => {} };
+        },
+      });
+      await run(console, { kind, target: site.configured[index] ?? '', reason: '' }, { expects: ['*'] });
+      expect(
+        site.hosts[1]?.commandLines.flatMap((args) =>
+          args[0]?.includes('weave') && args[5]?.includes('sudo') ? (args[8] ?? []) : [],
+        ),
+      ).toEqual(extras);
+      expect(sent).toHaveLength(2);
+    },
+  );
 });

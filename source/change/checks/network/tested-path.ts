@@ -1,5 +1,5 @@
 import { cutOffContainers } from '../../../cluster/traffic/path-faults.ts';
-import { trafficPathOf } from '../../../host/host-facts.ts';
+import { type HostFacts, trafficPathOf } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -7,13 +7,17 @@ import { lookUpHost } from '../host-lookup.ts';
 // A traffic test sends real packets between hosts, so a step may reuse an earlier result to save time. This file tells
 // whether anything on the path of those packets has changed since the test.
 
+/** Whether a reading has the firewall and the bridge. One of the files alone has not. */
+export const showsPath = (facts: HostFacts | null): facts is HostFacts =>
+  facts?.path.rulesDigest !== undefined && facts.bridge.known;
+
 /**
  * Returns what decides on a host whether packets get through, in a form to compare. Null if some of it is not
  * known.
  */
 const pathFingerprint = (context: CheckContext, id: HostAddress): string | null => {
   const { report, facts } = lookUpHost(context, id);
-  if (report === null || facts?.path.rulesDigest === undefined || !facts.bridge.known) return null;
+  if (report === null || !showsPath(facts)) return null;
   const { rulesDigest, bridge, routerLinkFaults, downVxlan, unjudgedFilters } = trafficPathOf(facts);
   // A link that was opened again, as after a restart of weave, has another port at its inbound end.
   const links = report.connections

@@ -38,6 +38,7 @@ const afterOneTest = async (
       return result;
     },
     context: () => worldOf({ now: clock.now(), ...known }),
+    readingsWithPath: () => worldOf(known).readings,
     read: () => {
       known = look();
     },
