@@ -9,7 +9,7 @@ export type PartName = (typeof partNames)[number];
 export const usage = `Usage: npm run bench -- [PART...] [--write | --quick] [--earlier FILE] [--rounds N] [--json FILE]
 
   PART            by default ${usualParts.join(', ')}; also ${otherParts.join(', ')}
-  --write         update docs/performance.md if all parts succeed; it takes no PART
+  --write         update docs/performance.md with this build's rows if all parts succeed; it takes no PART
   --quick         few samples of small clusters, to try the bench itself
   --earlier FILE  dist/cli.js of an earlier build, to compare with in grid, growth, changes and footprint
   --rounds N      how often each contestant of a comparison runs; by default 3

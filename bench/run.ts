@@ -50,6 +50,13 @@ const earlierBuild = async (file: string): Promise<Build> => {
   return { name: `earlier build (${stdout.trim()})`, program: [process.execPath, path] };
 };
 
+/** The manual describes only this build. */
+const withoutRowsOf = (others: readonly Build[], tables: string): string =>
+  tables
+    .split('\n')
+    .filter((row) => others.every(({ name }) => !row.includes(name)))
+    .join('\n');
+
 const writePage = (sections: ReadonlyMap<string, string>): void => {
   let text = readFileSync(page, 'utf8');
   for (const [name, section] of sections) text = withSection(text, name, section);
@@ -84,7 +91,7 @@ const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> 
     try {
       const { values, text } = await parts[name](bench);
       process.stdout.write(`${text}\n\n`);
-      sections.set(name, text);
+      sections.set(name, withoutRowsOf(builds.slice(1), text));
       results[name] = values;
       if (options.json !== undefined) writeFileSync(options.json, JSON.stringify(results, null, 2));
       note(`${name} took ${Math.round((performance.now() - began) / 1000)} s`);
