@@ -231,9 +231,8 @@ export function App(props: AppProps) {
   useLoginQuestions(ui, at, questions);
   // The prime screen shows live progress, so the hosts are polled faster while it is open.
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
-  // Reading the hosts' journals would slow the checks of a plan or change, whose screen has no timeline.
-  const showsOpenChange = baseScreen === 'change' && !changeSnapshot(maintenance.state)?.run.ended;
-  useEffect(() => (showsOpenChange ? session.pauseJournals() : undefined), [session, showsOpenChange]);
+  // The hosts' journals are costly to read, and the screen of a plan or change has no timeline.
+  useEffect(() => (baseScreen === 'change' ? session.pauseJournals() : undefined), [session, baseScreen]);
   useOpening(ui, props);
   useFollowChange(ui, at, changeSnapshot(maintenance.state));
   const { singleKey, refuseSeveral } = useKeys(ui);
