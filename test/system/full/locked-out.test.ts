@@ -21,7 +21,7 @@ it('tells how to mend another --password by hand where the units have the list, 
       hostPaths.unit,
       documentedUnit.replace('$PEERS', `--password ${password} ${testbed.addresses.join(' ')}`),
     );
-    files.write(hostPaths.environmentFile, 'WEAVE_NO_FASTDP=1\n');
+    files.write(hostPaths.environmentFile, 'CHECKPOINT_DISABLE=1\n');
   };
   const h3 = testbed.machine('h3');
   for (const machine of testbed.peers)
