@@ -102,6 +102,17 @@ it.each([
   expect([sockets?.open.length, sockets?.isWhole]).toEqual([rows, isWhole]);
 });
 
+it('lists the containers again if one is replaced while it is asked about', () => {
+  const docker = `case "$*" in
+    ps*) echo "$([ -e {}/replaced ] && echo new || echo old) web \\"serve\\" Up 2 days on=bridge" ;;
+    *NetworkMode*new) cat {}/processes ;;
+    *NetworkMode*) : >{}/replaced; exit 1 ;;
+    inspect*) exit 1 ;;
+  esac`;
+  const sockets = readSockets([{ net: { tcp: [LISTENS, from('0400200A:C350')] } }], { docker });
+  expect(knownValue(sockets)?.open).toMatchObject([{ port: 5432 }]);
+});
+
 it.each([
   ['without root', { id: 'echo 1000' }, 'needs-root'],
   ['if Docker is down', { docker: 'exit 1' }, 'docker-down'],

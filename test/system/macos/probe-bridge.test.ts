@@ -472,7 +472,7 @@ describe('the containers', () => {
     ['always w=volume', 'always', [short('a')]],
     [' w=bind', 'no', undefined],
   ])('survive a reset only with /w as a volume: %s', (answer, policy, ids) => {
-    const docker = `'ps -aq') echo a ;; *.Mounts*) echo '${id('a')} ${answer}' ;;`;
+    const docker = `*.Mounts*) echo '${id('a')} ${answer}' ;;`;
     const { list } = read({ links, files, running: [web], docker, options: { attached: true } });
     expect([list?.attached[0]?.restartPolicy, list?.resetProofIds]).toEqual([policy, ids]);
   });
@@ -562,7 +562,7 @@ describe('the containers', () => {
   });
 
   it('have their restart policy when a change asks', () => {
-    const docker = `'ps -aq') echo a b ;;\n*RestartPolicy.Name*) ${prints(`${id('a')} always`, `${id('b')} `)}\n;;`;
+    const docker = `*RestartPolicy.Name*) ${prints(`${id('a')} always`, `${id('b')} `)}\n;;`;
     expect(read({ links, files, running: [web], docker, options: { attached: true } }).list).toMatchObject({
       attached: [{ restartPolicy: 'always' }],
       stoppedIds: [short('b')],
@@ -611,7 +611,7 @@ describe('the containers', () => {
   });
 
   const weavePs = (ps: string, image: string, env = ''): Given => ({
-    docker: `images*) echo ${image} ;;`,
+    docker: `images*) echo ${image} 0123456789ab ;;`,
     running: [web],
     files: {
       env,
@@ -750,7 +750,6 @@ describe('what keeps containers off the network', () => {
   it.each<[string, Given, string | undefined]>([
     ['host names', { docker: '*Config.Hostname*) exit 124 ;;', options: { names: true } }, 'docker-slow'],
     ['sidecars', { docker: "*'{{.State.Pid}}'*) exit 124 ;;" }, 'docker-slow'],
-    ['the list of their ids', { docker: "'ps -q') exit 1 ;;" }, 'failed'],
     ['the listeners for lookups', { files: { 'proc/net/udp': '' } }, 'unreadable'],
     ['nothing', {}, undefined],
   ])('names the gap if it fails to read %s', (_, given, reason) => {

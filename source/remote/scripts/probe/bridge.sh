@@ -116,30 +116,24 @@ list_attachments() {
   would_pull || ! can_ask_docker || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; }
 }
 
-# Lists the containers, once for all questions about them. Sets $listing, $all_ids and $running_ids, and $has_listing
-# if Docker has answered.
+# Lists the containers, once for all questions about them. Sets $listing, and $has_listing if Docker has answered.
 read_containers() {
-  has_listing= all_ids= running_ids=
+  has_listing=
   # Ask Docker only if it has answered before.
-  [ -n "$state$listed" ] && listing=$(ask_docker ps --format "$RUNNING_FORMAT" -a) || return
-  has_listing=yes
-  # A sidecar, which runs in the network namespace of another container, has no network in Docker.
-  if contains "$listing$nl" " on=$nl"; then has_sidecar=yes; else has_sidecar=; is_for_change || return 0; fi
-  IFS=$nl
-  for line in $listing; do
-    all_ids="$all_ids ${line%% *}"
-    # The status follows the quoted command.
-    case ${line##*\" } in Up* | Restarting*) running_ids="$running_ids ${line%% *}" ;; esac
-  done
-  unset IFS
+  [ -n "$state$listed" ] && listing=$(ask_docker ps --format "$RUNNING_FORMAT" -a) && has_listing=yes
+}
+
+# listed_ids all|running: prints the ids of these containers. Fails without a listing.
+listed_ids() {
+  # The status follows the quoted command.
+  [ -n "$has_listing" ] && printf '%s\n' "$listing" | awk -v which="$1" 'NF && (which == "all" || /" (Up|Restarting)[^"]*$/) { print $1 }'
 }
 
 # inspect_listed all|running FORMAT: prints Docker's answer about these containers of the listing. Docker keeps silent
 # about one that waits for an address, so a timeout here doesn't mean that Docker is slow.
 inspect_listed() {
   for attempt in first last; do
-    [ -n "$has_listing" ] || return
-    if [ "$1" = all ]; then ids=$all_ids; else ids=$running_ids; fi
+    ids=$(listed_ids "$1") || return
     [ -n "$ids" ] || return 0
     answer=$(docker_within "$long_timeout" inspect -f "$2" --type container $ids)
     code=$?
@@ -155,19 +149,20 @@ list_containers() {
   if is_running && wants names; then list_running host-names "$HOST_NAME_FORMAT"; fi
   if wants attached; then
     echo '@ policies'
-    [ -z "$all_ids" ] || ask_docker inspect -f "$POLICY_FORMAT" --type container $all_ids
+    ids=$(listed_ids all) && [ -n "$ids" ] && ask_docker inspect -f "$POLICY_FORMAT" --type container $ids
   fi
   echo '@ running'
   [ -n "$has_listing" ] || return
   printf '%s\n@ running-known\n' "$listing"
-  if [ -n "$has_sidecar" ]; then list_namespaces; fi
+  # A sidecar, which runs in the network namespace of another container, has no network in Docker.
+  if contains "$listing$nl" " on=$nl"; then list_namespaces; fi
 }
 
 # list_running SECTION FORMAT: prints a section with a line for each running container, and leaves these in $inspected.
 list_running() {
   echo '@ gaps'
-  [ -n "$has_listing" ] || emit_unknown container-details failed 'docker ps'
-  inspect_details "$2" $running_ids
+  ids=$(listed_ids running) || emit_unknown container-details failed 'docker ps'
+  inspect_details "$2" $ids
   inspected=$(printf '%s\n' "$inspected" | grep -E '^[0-9a-f]+ ')
   printf '@ %s\n%s\n' "$1" "$inspected"
 }
