@@ -23,6 +23,7 @@ import libHookDrain from './scripts/lib/hook-drain.sh' with { type: 'text' };
 import libHookFiles from './scripts/lib/hook-files.sh' with { type: 'text' };
 import libHookRun from './scripts/lib/hook-run.sh' with { type: 'text' };
 import libHookSetup from './scripts/lib/hook-setup.sh' with { type: 'text' };
+import libIdleSystemd from './scripts/lib/idle-systemd.sh' with { type: 'text' };
 import libInScope from './scripts/lib/in-scope.sh' with { type: 'text' };
 import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
 import libIsTimeout from './scripts/lib/is-timeout.sh' with { type: 'text' };
@@ -141,6 +142,7 @@ const includes = {
   'lib/hook-files.sh': libHookFiles,
   'lib/hook-run.sh': libHookRun,
   'lib/hook-setup.sh': libHookSetup,
+  'lib/idle-systemd.sh': libIdleSystemd,
   'lib/in-scope.sh': libInScope,
   'lib/flush.sh': libFlush,
   'lib/in-weave.sh': libInWeave,

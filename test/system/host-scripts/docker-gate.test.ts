@@ -172,7 +172,7 @@ it('leaves a running Docker alone while a person works on the host', () =>
 
 it('no script has a call of Docker beside the gate', () => {
   const call =
-    /^(?!.*(?:gated |may_call_docker)).*(?:\$timeout|\$sudo|exec|\$\(|\|\||&&|if|[)";]|^) *docker (?!context |--version)[a-z"].*/gm;
+    /^(?!.*(?:gated |may_(?:still_)?call_docker)).*(?:\$timeout|\$sudo|exec|\$\(|\|\||&&|if|[)";]|^) *docker (?!context |--version)[a-z"].*/gm;
   const calls = Object.values(scripts).flatMap((script) => script.match(call) ?? []);
   // A line before this one asks the gate, whose refusal would be lost in the pipe.
   expect(calls.filter((line) => !line.includes('| watch_pull'))).toEqual([]);

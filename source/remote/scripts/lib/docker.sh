@@ -1,7 +1,7 @@
 # The gate for all calls of Docker, and of the weave script. systemd keeps the socket of a stopped Docker open, and starts
 # Docker for whoever connects. So the gate asks systemd first.
 #
-# Uses $DOCKER_HOST and $DOCKER_CONTEXT, $timeout, a command prefix that may be empty or unset, and the probe's $root.
+# Uses $DOCKER_HOST and $DOCKER_CONTEXT, and $timeout, a command prefix that may be empty or unset.
 #
 # shellcheck disable=SC2317 # Not every script needs every function.
 # shellcheck disable=SC2086 # $timeout and the rows of systemctl are split into words on purpose.
@@ -13,8 +13,8 @@
 docker_unit=docker.service docker_state=
 # Docker's address, or `default`.
 docker_address=
-# When systemd was last asked, in hundredths of a second since the boot, and how much it had run by then.
-docker_asked_at=0 docker_activity=
+# When systemd was last asked, in hundredths of a second since the boot.
+docker_asked_at=0
 
 # Call it only in a subshell: it replaces that shell, which saves a process.
 ask_systemd() { exec ${timeout-} systemctl "$@" 2>/dev/null </dev/null; }
@@ -96,29 +96,14 @@ read_docker_gate() {
   fi
 }
 
-# Sets $activity to the kernel's count of how much process 1 has run, or to nothing if the kernel doesn't tell.
-read_systemd_activity() { { read -r activity <"${root-}/proc/1/schedstat"; } 2>/dev/null || activity=; }
-
-# Whether systemd's last answer still holds: it has not run since, and so can't have begun a stop. Calls within a tenth
-# of a second share an answer in any case.
-is_gate_current() {
-  read_systemd_activity
-  [ -n "$docker_activity" ] && [ "$activity" = "$docker_activity" ] && return
-  read_uptime
-  [ -n "$docker_gate" ] && [ "$now" != 0 ] && [ $((now - docker_asked_at)) -lt 10 ]
-}
-
-# Whether Docker may be called now.
+# Whether Docker may be called now. Only calls within a tenth of a second share an answer of systemd.
 docker_gate=
 may_call_docker() {
-  if ! is_gate_current; then
-    activity_before=$activity
+  read_uptime
+  if [ -z "$docker_gate" ] || [ "$now" = 0 ] || [ $((now - docker_asked_at)) -ge 10 ]; then
     read_docker_gate
-    read_systemd_activity
     read_uptime
-    docker_asked_at=$now docker_activity=
-    # The count proves something only if the question has moved it. Only the answer that Docker runs is systemd's alone.
-    if [ "$activity" != "$activity_before" ] && [ "$docker_gate" = open ]; then docker_activity=$activity; fi
+    docker_asked_at=$now
   fi
   [ "$docker_gate" != closed ]
 }

@@ -3,6 +3,7 @@
 # Uses common.sh, and $plain_docker (container.sh).
 
 . ./lib/docker.sh
+. ./lib/idle-systemd.sh
 
 # A Docker that hangs must cost one time limit, but most calls run in subshells, which share no variable. They do share
 # the position in an open file, so reading from descriptor 7 marks Docker as hung.
@@ -11,7 +12,7 @@ mark_docker_hung() { read -r _ <&7; }
 is_docker_hung() { read -r _ position </proc/self/fdinfo/7 && [ "$position" != 0 ]; }
 
 # Whether a call of Docker is harmless, and may get an answer. Only an open gate is asked again within one reading.
-can_ask_docker() { [ "$docker_gate" != closed ] && ! is_docker_hung && { [ "$docker_gate" = free ] || may_call_docker; }; }
+can_ask_docker() { [ "$docker_gate" != closed ] && ! is_docker_hung && { [ "$docker_gate" = free ] || may_still_call_docker; }; }
 
 # Asks the gate in this shell, so that the subshells which follow share its answer.
 renew_gate() { can_ask_docker || true; }

@@ -7,10 +7,10 @@
 # Input, exit code: those of traffic/endpoint.sh, or Docker's.
 
 . ./lib/in-weave.sh
+. ./lib/idle-systemd.sh
 
 endpoint=$(cat ./traffic/endpoint.sh)
-# Asked in this shell, the gate's answer also serves the subshell.
-# shellcheck disable=SC2046 # One word for each container.
-may_call_docker && gated docker inspect -f "$1" --type container $(gated docker ps -aq 2>/dev/null) 2>/dev/null
+# shellcheck disable=SC2086 # One word for each container.
+may_still_call_docker && ids=$(docker ps -aq 2>/dev/null) && may_still_call_docker && docker inspect -f "$1" --type container $ids 2>/dev/null
 # Run the script in weave's container, in new PID and network namespaces (`unshare -pfn`).
 in_weave -pfn "slowness=${slowness:-1}; $endpoint" endpoint "$2" "$WEAVE_HTTP_ADDR" "${DOCKER_BRIDGE:-docker0}" "$3"
