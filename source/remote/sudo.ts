@@ -1,4 +1,5 @@
-import { type Command, commandLine } from './command.ts';
+import type { Command } from './command.ts';
+import { lineOnInput, RUN_LINE } from './line-on-input.ts';
 import { quote } from './quote.ts';
 
 // sudo writes its whole command line to the host's log. So it gets only a short script, and words that say what is run
@@ -12,8 +13,6 @@ const END_OF_PASSWORD = '.';
 
 /** printf joins the mark from two pieces, because sudo quotes this script in its error when it forbids it. */
 const PRINT_STARTED = 'printf %s:root: "$0" >&2';
-/** A line that is cut off makes `read` fail, and is not run. */
-const RUN_LINE = 'read -r l && eval "$l"';
 /** sudo leaves the password in the input if it needs none. */
 const SKIP_PASSWORD = `until [ "$l" = ${END_OF_PASSWORD} ]; do read -r l || exit; done`;
 
@@ -26,8 +25,5 @@ export function sudoLine({ name, purpose }: Command, hasPassword: boolean): stri
 }
 
 /** Returns what the script of `sudoLine` must get before the command's own input. */
-export function sudoInput(command: Command, hasPassword: boolean): string {
-  // `quote` leaves a newline only between single quotes.
-  const line = commandLine(command, { sudo: false }).replaceAll('\n', `'"$n"'`);
-  return `${hasPassword ? `${END_OF_PASSWORD}\n` : ''}n=$(printf '\\n.'); n=\${n%.}; exec ${line}\n`;
-}
+export const sudoInput = (command: Command, hasPassword: boolean): string =>
+  `${hasPassword ? `${END_OF_PASSWORD}\n` : ''}${lineOnInput(command)}`;

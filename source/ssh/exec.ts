@@ -5,6 +5,7 @@ import { Secret } from '../base/text/secret.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { RetryOptions } from '../ports.ts';
 import { type Command, commandLine, type Outcome, sudoModeFor } from '../remote/command.ts';
+import { fitsPacket, lineOnInput, readerLine } from '../remote/line-on-input.ts';
 import { escapeForCsh } from '../remote/quote.ts';
 import { cshProbe, explainAccountError, wantsPassword } from '../remote/shell-errors.ts';
 import { sudoInput, sudoLine, sudoMarks } from '../remote/sudo.ts';
@@ -92,7 +93,12 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
       return { outcome: { kind: 'unsent', why: createProblem('protocol', text) } };
     }
     if (bySudo) return sendBySudo(command, line, options, password);
-    return { outcome: await sendToLoginShell(command, line, options) };
+    if (fitsPacket(line)) return { outcome: await sendToLoginShell(command, line, options) };
+    const onStart = (channel: ClientChannel) => {
+      channel.write(lineOnInput(command));
+      options.onStart(channel);
+    };
+    return { outcome: await runner.run(command, readerLine(command), { ...options, onStart }) };
   };
 
   return send;

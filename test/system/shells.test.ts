@@ -111,6 +111,14 @@ describe.each([
     });
   });
 
+  test('runs a command that is longer than a packet, with its input', async ({ changing: shell }) => {
+    const long = "it's ä\\ $(id)\n".repeat(4000);
+    const command = changing('long', 'printf %s "$1"; cat; exit 7', { args: [long] });
+    const outcome = await shell.change({ ...command, input: new Secret('input\n') });
+    expect(outcome).toMatchObject({ kind: 'exited', code: 7 });
+    expect(outcome.kind === 'exited' && outcome.stdout === `${long}input\n`).toBe(true);
+  });
+
   test('tells a signal from an exit code', async ({ shell }) => {
     const outcome = await shell.read(readCommand('dies', 'printf before; kill -KILL $$'));
     expect(outcome).toMatchObject({ kind: 'killed', signal: 'SIGKILL', stdout: 'before' });

@@ -120,6 +120,7 @@ it('leaves out a field with all its lines, and no other', () => {
 const helperFiles = [
   'assemble-script.ts',
   'command.ts',
+  'line-on-input.ts',
   'quote.ts',
   'shell-errors.ts',
   'sudo.ts',
