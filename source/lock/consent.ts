@@ -122,7 +122,7 @@ export const whyMajorityRequired = (decision: LockDecision): string | null => {
   const [maybeAlive] = decision.unknown;
   if (maybeAlive !== undefined) {
     const firstSentence = (decision.missing.get(maybeAlive) ?? '').replace(/\.(?: .*)?$/s, '');
-    return `${maybeAlive} can't be counted as dead (${firstSentence}): fix that first`;
+    return `the peer ${maybeAlive} can't be counted as dead (${firstSentence}): fix that first`;
   }
   return decision.have === 0 ? 'no peer can be locked, so there is nobody to go on with' : null;
 };

@@ -350,6 +350,21 @@ it.each([
     'web6 was removed, and runs weave again',
   ],
   [
+    'a resume counts a dead target once, which the config knows by its login and PEERS by its name',
+    'seed 9000014 peers 5 names two-networks literal; 0s die h3; 70s remove-dead anna h3; ran:weave-rmpeer#1+0.3s die heir',
+    'Remove dead peer web3.a.example: done',
+  ],
+  [
+    'a stop that is confirmed anew after a paused drain goes ahead',
+    'seed 9000019 peers 3 spares 0; 0s hooks all; 1s break-after-start h2 120s; 70s maintain anna h2; ran:change#1 pause sender',
+    'anna sends unit-stop to h2',
+  ],
+  [
+    'a resume remembers that a stop was sent, if its host has been left out since',
+    'seed 9000271 peers 4 literal; 70s restart-all anna; seen:step#6 crash anna; ran:unit-stop#1 die receiver',
+    'dora comes to summary',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -64,6 +64,11 @@ export const plants = {
     right: 'beside.length > 1 ? undefined : afterStart',
     wrong: '',
   },
+  'pause-ignored': {
+    file: 'source/change/engine/drain.ts',
+    right: "(before.pausing && startPutBack(before, { kind: 'pause' }, now)) || checkAgain(before)",
+    wrong: 'checkAgain({ ...before, pausing: false })',
+  },
   'quiet-debt': { file: 'source/change/history/next-steps.ts', right: '...describeDebts(run),', wrong: '' },
   'password-on-record': {
     file: 'source/change/procedures/params/password.ts',

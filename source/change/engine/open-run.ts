@@ -159,9 +159,13 @@ const possiblySentSteps = (
   // back to the pre-check. Then assume that every command was sent.
   const hasSentUnknownCommands = recordedStep.sent !== 'nothing' && sentSteps.length === 0;
   if (startsAgain && hasSentUnknownCommands) return steps.filter(sendsCommand);
+  // Or a step was skipped only after its command had been sent.
+  const skippedSteps = hasSentUnknownCommands
+    ? steps.slice(0, recordedIndex).filter(({ action }) => action.kind === 'command')
+    : [];
 
   const laterStepsOfSameBatch = recordedBatch(steps, recordedIndex, recordedStep.notes ?? {});
-  return [...sentSteps, ...laterStepsOfSameBatch];
+  return [...sentSteps, ...skippedSteps, ...laterStepsOfSameBatch];
 };
 
 /**

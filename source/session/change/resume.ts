@@ -3,6 +3,7 @@ import type { StoredParams } from '../../change/params.ts';
 import { buildProcedureForCluster } from '../../change/planning.ts';
 import { type ChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import type { SavedState } from '../../change/saved-state.ts';
+import type { Identities } from '../../cluster/identity/identities.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
 import { inRecordedOrder, type LockRecord } from '../../lock/record.ts';
 import { mergeVoters } from '../../lock/votes.ts';
@@ -96,14 +97,21 @@ const whyHostsDiffer = (
  * Adds the peers that voted at the start of the change to a request for its lock. In a request, `peers` are all voters,
  * and `members` are the voters that belong to the cluster already, so without a host that is being added.
  */
-const withRecordedVoters = (request: LockRequest, kind: ChangeKind, record: LockRecord): LockRequest => {
+const withRecordedVoters = (
+  request: LockRequest,
+  kind: ChangeKind,
+  record: LockRecord,
+  { hostOf }: Identities,
+): LockRequest => {
   const { target, newHosts = [] } = record;
   // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for
   // one host only: majorities of two lists that differ by one host always overlap.
   const removesOneHost = procedures[kind].effect === 'removes' && newHosts.length === 0;
   const leaving = removesOneHost ? record.peers.filter((peer) => peer === target) : [];
-  // A dead target that only a person could match with its entry in PEERS was counted twice at the start.
-  const isTargetAgain = (peer: HostAddress) => peer !== target && peer === record.addresses?.[0];
+  // A dead target that only a person could match with its entry in PEERS was counted twice at the start. The
+  // record has its address, but the entry may be a name. Any new change would now count that name as the target, too.
+  const isTargetAgain = (peer: HostAddress) =>
+    target !== null && peer !== target && (peer === record.addresses?.[0] || hostOf(peer) === target);
   return {
     ...request,
     peers: [...request.peers, ...record.peers.filter((peer) => !isTargetAgain(peer))],
@@ -152,7 +160,8 @@ export const resumeUnfinishedChange = async (
   if (hostProblem !== null) return refuse(hostProblem, view);
 
   // 4. Take the lock over, and go on at the recorded step.
-  const request = withRecordedVoters(clusterLock.buildRequest(kind, hosts, record), kind, record);
+  const { identities } = session.snapshot().view;
+  const request = withRecordedVoters(clusterLock.buildRequest(kind, hosts, record), kind, record, identities);
   const whyMajorityIsRequired = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
   const minorityPolicy = { forbidden: whyMajorityIsRequired, consent: minorityConsent };
   const taken = await clusterLock.take(

@@ -31,6 +31,7 @@ const searches: Record<
     | 'stays-drained'
     | 'no-time-to-start'
     | 'quiet-debt'
+    | 'pause-ignored'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -98,6 +99,15 @@ it.each([
   const schedule = `seed 1 peers 3; 0s hooks all; ${events}`;
   expect((await simulate(`--plant=${plant}`, '--schedule', schedule)).stdout).toContain(
     'VIOLATION of hook-owed: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('notices the planted fault pause-ignored', async () => {
+  const events = '0s drains all 15s; 100s maintain anna h1; seen:drain#1+0s pause anna';
+  const schedule = `seed 1 peers 3 spares 0 services; ${events}`;
+  expect((await simulate('--plant=pause-ignored', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of put-back: ',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

@@ -28,7 +28,7 @@ export type Turn = {
   outage?: readonly string[];
   /** The hosts that were sent a drain ahead of their stop. */
   drained?: readonly Host[];
-  /** When the console was killed, or told to pause. */
+  /** When the console was killed, or told to pause. A drain that is confirmed later takes that back. */
   leftAt?: number;
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
@@ -72,6 +72,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     );
     if (!isDrain && !isPutBack) turn.permits = turn.permits.filter((one) => one !== permit);
     if (isDrain) turn.drained = [...(turn.drained ?? []), host];
+    if (isDrain && (turn.decidedAt ?? 0) > (turn.leftAt ?? Infinity)) turn.leftAt = undefined;
     const isCovered = covered.delete(`${change.id} ${host.id} ${name}`);
     if (
       permit &&
