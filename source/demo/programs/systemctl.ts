@@ -56,7 +56,7 @@ const KERNEL_TIME = 2000;
  * Prints timestamps of systemd, in microseconds since the kernel started; 0 for what hasn't happened. The script that
  * asks for them reads /proc/uptime next, so that file is updated here.
  */
-const showTimes = ({ host, world, files }: Machine, propertyNames: readonly string[]): Result => {
+const showTimes = ({ host, world, files, system }: Machine, propertyNames: readonly string[]): Result => {
   const bootedAt = host.boots.at(-1) ?? 0;
   const sinceKernel = (at: number) => world.wallAt(at) - world.wallAt(bootedAt) + KERNEL_TIME;
   const lastLogged = (pattern: RegExp) =>
@@ -68,7 +68,8 @@ const showTimes = ({ host, world, files }: Machine, propertyNames: readonly stri
   };
   files.write(hostPaths.uptime, `${(sinceKernel(world.now) / 1000).toFixed(2)} 0.00\n`);
   const micros = (at: number | undefined) => (at === undefined ? 0 : Math.round(sinceKernel(at) * 1000));
-  return result(0, lines(propertyNames.map((name) => `${name}=${micros(times[name])}`)));
+  const known = propertyNames.filter((name) => name !== 'SoftRebootsCount' || system.systemd >= 256);
+  return result(0, lines(known.map((name) => `${name}=${micros(times[name])}`)));
 };
 
 /** Simulates `systemctl show UNIT... -p PROPERTY,...`. */

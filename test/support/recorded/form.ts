@@ -6,6 +6,9 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode|pace) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
+  [/^(= stamp [a-z-]+):.*/gm, '$1'],
+  // Real hosts have apt, and simulated ones don't.
+  [/^= stamp docker-update\n/gm, ''],
   // Only the addresses in these lines are read, of which a simulated end has those on weave.
   [/^used\b.*\n/gm, ''],
   [/(?<=^to .*) $/gm, ''],

@@ -30,7 +30,9 @@ export type Hosts = {
   byHand(peer: HostConfig, work: keyof typeof handwork): unknown;
   /** Lets weave finish what it does in the background. */
   settle(): Promise<unknown>;
+  /** Leaves `docker.socket` listening, so that any call of Docker would start it. */
   stopDocker(peer: HostConfig): unknown;
+  stopDockerSocket(peer: HostConfig): unknown;
   installOldWeave(peer: HostConfig): unknown;
 };
 

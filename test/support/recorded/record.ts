@@ -34,7 +34,8 @@ const answers = await tour({
   shell: (peer, line) => spawn('ssh', login(peer, line)),
   byHand: (peer, work) => run(peer, handwork[work]),
   settle: () => setTimeout(6000),
-  stopDocker: (peer) => run(peer, 'systemctl stop docker.socket docker.service'),
+  stopDocker: (peer) => run(peer, 'systemctl stop docker.service'),
+  stopDockerSocket: (peer) => run(peer, 'systemctl stop docker.socket'),
   installOldWeave: (peer) => run(peer, `cp ${peer.weave}-2.8.1 ${peer.weave}`),
 });
 writeFileSync(recordingFile(release), `${JSON.stringify(answers, null, 1)}\n`);

@@ -54,12 +54,18 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   };
   const inspect = (peer: HostConfig, others: string[] = []) =>
     readHostCommand(peer, 'salt', { ask: others, ports: true, attached: true, starts: true });
-  const everyWeaveCall = (peer: HostConfig, other: HostConfig) => [
+  const innerCalls = (peer: HostConfig) => [
     innerCall(peer, 'ps'),
     innerCall(peer, 'status', 'peers'),
     innerCall(peer, 'rmpeer', 'nobody'),
+  ];
+  const linkCalls = (peer: HostConfig, other: HostConfig) => [
     weave.weaveForget(peer, [other.address]),
     weave.weaveConnect(peer, other.address),
+  ];
+  const everyWeaveCall = (peer: HostConfig, other: HostConfig) => [
+    ...innerCalls(peer),
+    ...linkCalls(peer, other),
   ];
   const [both, typo] = [settings(`${a.address} ${b.address}`), settings('nobody.invalid')];
   const write = (peer: HostConfig, base: string, text: string) =>
@@ -137,9 +143,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await lease.say(request.reveal(), 'swapped');
   await ask('locked', a, readLockCommand(a), fenced);
   await ask('locked', a, removeRecord(a, { expected: { kind: 'own', ...claim }, note: '' }));
-  const leased = await lease.end();
-  // The recordings have no answer to the write, only the record that it leaves.
-  answers['locked: lock-lease'] = { ...leased, stdout: leased.stdout.replace(/.* wrote .*\n/, '') };
+  answers['locked: lock-lease'] = await lease.end();
   await ask('not locked', a, readLockCommand(a), fenced);
 
   const endpoint = (peer: HostConfig) => trafficEndpointCommand(peer, 0);
@@ -222,12 +226,13 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     'docker stopped',
     b,
     inspect(b),
-    ...everyWeaveCall(b, a),
+    ...linkCalls(b, a),
     weave.weavePrime(b),
     weave.weaveReset(b),
     weave.weaveWipe(b),
-    unit.unitStart(b),
   );
+  await hosts.stopDockerSocket(b);
+  await ask('docker stopped', b, ...innerCalls(b), unit.unitStart(b));
   await ask(
     'leaving',
     b,

@@ -4,6 +4,7 @@
 # Arguments:  those of lib/weave-setup.sh.
 # Output:     weave's, or the reason `prime-waits`.
 # Exit codes: 0   weave is primed, or still waits for more peers
+#             69  Docker doesn't run, and weave wasn't asked
 #             70  there is no temporary folder, and weave wasn't asked
 #             otherwise weave's
 
