@@ -51,12 +51,22 @@ export const makeOfferedChange = async (site: Site): Promise<void> => {
   if (change) await runChange(site.operator, change);
 };
 
+/** Adds a host that runs weave and that PEERS lacks, as its finding advises for one that is to be a fixed peer. */
+const addUnlistedPeer = async (site: Site): Promise<void> => {
+  const { findings } = await site.operator.findings('status');
+  const remedy = findings.find(({ id }) => id === 'not-in-peers')?.remedy ?? '';
+  const [, host] = /weave-console add (\w[\w.-]*\w)/.exec(remedy) ?? [];
+  if (host) await runChange(site.operator, ['add', host]);
+};
+
 /** Boots the peers that are down, and makes the change that a finding then offers for them. */
 export const bringPeersBack = async (site: Site): Promise<void> => {
   site.operator.note('the peer that was down boots');
   await onAll(site.peersDown, (host) => host.boot());
   await waitForCluster(site.peers);
   await makeOfferedChange(site);
+  // Only a site whose PEERS never named the host can have made its list without it.
+  if (!site.layout.listsAllPeers) await addUnlistedPeer(site);
 };
 
 /** Works on the site as the advice says. Throws if that is nothing that this site should need. */
