@@ -11,7 +11,7 @@ import {
   reserveObstacle,
   roomObstacle,
 } from '../../host/startup/container-obstacles.ts';
-import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
+import { dockerObstacle, releaseObstacle } from '../../host/startup/docker-obstacles.ts';
 import { fileObstacle } from '../../host/startup/file-obstacles.ts';
 import { lostScriptObstacle } from '../../host/startup/install-obstacles.ts';
 import { leftoverRuleObstacle } from '../../host/startup/iptables-obstacles.ts';
@@ -157,6 +157,10 @@ const nextStartObstacle = (host: AnyHost): Obstacle | null =>
     ? (lostScriptObstacle(host.facts) ?? launchObstacle(host.facts))
     : null;
 
+/** A spare gets the version of Docker's API that it needs from `add`. */
+const dockerMismatch = (host: AnyHost): Obstacle | null =>
+  host.facts && ifFatal('state' in host ? dockerObstacle(host.facts) : releaseObstacle(host.facts));
+
 /** The bridge of a spare is old data, which has a finding of its own. */
 const wrongBridgeObstacle = ({ peers }: FindingContext, host: AnyHost): Obstacle | null =>
   host.facts && 'state' in host
@@ -185,7 +189,7 @@ function reportLeftoverRules(context: FindingContext) {
 export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
   return [
-    ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
+    ...reportObstacles(context, 'docker-mismatch', dockerMismatch),
     ...reportObstacles(context, 'start-will-fail', nextStartObstacle),
     ...reportObstacles(context, 'bridge-type', (host) => wrongBridgeObstacle(context, host)),
     ...reportLeftoverRules(context),

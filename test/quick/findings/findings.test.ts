@@ -1176,3 +1176,13 @@ it.each([
   );
   expect(render(finding?.remedy ?? '')).toContain(advice);
 });
+
+it.each([
+  ['that needs only the settings which add writes', '2.9.0', []],
+  ['whose release of weave is too old', '2.8.1', ['info']],
+])('notes the Docker of a spare only if it refuses weave for good: one %s', (_, release, expected) => {
+  const docker = { version: '29.1.3', oldestApi: '1.44', newestApi: '1.52' };
+  const host = spare({ ...startFacts({ docker }), scriptVersion: known(release) });
+  const found = collectFindings(view([...hosts(3), host])).filter(({ id }) => id === 'docker-mismatch');
+  expect(found.map(({ severity }) => severity)).toEqual(expected);
+});
