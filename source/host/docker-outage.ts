@@ -96,7 +96,9 @@ function describeOutage(
 }
 
 /** Returns why Docker can't be used on a host; undefined if it runs, is not installed, or refuses this user. */
-export function dockerOutageOf({ dockerState }: HostFacts): DockerOutage | undefined {
+export function dockerOutageOf({ dockerState, setup }: HostFacts): DockerOutage | undefined {
+  // Kubernetes needs no Docker.
+  if (setup?.platform === 'kubernetes') return undefined;
   if (!dockerState.known || dockerState.value.kind === 'runs') return undefined;
   const { kind } = dockerState.value;
   return { kind, ...describeOutage(kind, dockerState.value) };
