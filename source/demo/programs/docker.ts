@@ -195,7 +195,8 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'logs':
       return dockerLogs(machine, args);
     case 'version':
-      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\namd64\n`);
+      if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
+      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);
     case 'info':
       return result(
         0,

@@ -62,7 +62,7 @@ export function whyNoContainer(fields: ProbeFields): Known<never> | null {
 export const docker = defineFact<Docker | 'podman'>({
   subject: 'docker',
   readWhen: 'always',
-  // The architecture comes with the same answer, and `upgrade` reads it.
+  // The architecture is kept with the version, and `upgrade` reads it.
   fields: allOf('docker podman architecture', keep),
   example: ['docker 20.10.24 1.12 1.41', 'architecture amd64'],
   read: (fields) => {

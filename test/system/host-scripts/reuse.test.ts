@@ -16,7 +16,7 @@ const listed = (id: string) => `${id} web "/w/w serve" Up 5 minutes on=bridge`;
 /** What the programs of the host answer, by the file that they print. */
 const ANSWERS = {
   daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=7',
-  version: '28.5.2 1.24 1.51\namd64',
+  version: '28.5.2 1.24 1.51',
   images: 'site/weave:2.9.0 aaaaaaaaaaaa',
   image: 'amd64 site/weave:2.9.0',
   listing: listed('111111111111'),
@@ -40,6 +40,7 @@ function openHost() {
     esac`,
     docker: `answer() { echo $1 >>{}/asked; grep . {}/$1; }
     case "$*" in
+      version*Arch*) echo amd64 ;;
       version*) answer version ;;
       'image inspect'*) answer image ;;
       *HostConfig.Dns*) answer servers ;;
@@ -91,7 +92,7 @@ const FIRST = {
   servers: ['172.17.0.1'],
   dockerUpdate: '29.0.1',
 };
-const NEW_DOCKER = { version: '29.0.1 1.44 1.52\namd64' };
+const NEW_DOCKER = { version: '29.0.1 1.44 1.52' };
 const NEW_CANDIDATE = { policy: '  Installed: 28.5.2\n  Candidate: 29.3.0' };
 
 describe('the reading under the lock', needs('Linux'), () => {

@@ -12,11 +12,12 @@
 # Prints the version of Docker and of its API, its architecture, and whether it really is Podman.
 emit_docker_version() {
   reuse docker-version "$daemon_stamp" && return
-  if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}{{println}}{{.Server.Arch}}'); then
-    emit docker "${version%%"$nl"*}"
-    case $version in *"$nl"*) emit architecture "${version##*"$nl"}" ;; esac
+  if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}'); then
+    emit docker "$version"
+    stamp=
+    if architecture=$(ask_docker version --format '{{.Server.Arch}}'); then emit architecture "$architecture"; stamp=$daemon_stamp; fi
     # Docker never had the versions 2 to 9, which Podman has.
-    case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$daemon_stamp"; return ;; esac
+    case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$stamp"; return ;; esac
   fi
   case $(exec 2>&1; $timeout docker --version; ask_docker version) in *[Pp]odman*) emit podman yes ;; esac
 }
