@@ -385,7 +385,7 @@ esac`,
         .map((call) => call.split(' ')[0])
         .sort(),
       // This host has no curl, so weave's own asks for the names and the addresses.
-    ).toEqual(['exec', 'exec', 'inspect', 'ps', 'version']);
+    ).toEqual(['exec', 'exec', 'inspect', 'ps', 'version', 'version']);
   });
 });
 

@@ -13,9 +13,12 @@
 emit_docker_version() {
   reuse docker-version "$daemon_stamp" && return
   if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}'); then
-    emit docker "$version"
+    emit docker "${version%%"$nl"*}"
     stamp=
-    if architecture=$(ask_docker version --format '{{.Server.Arch}}'); then emit architecture "$architecture"; stamp=$daemon_stamp; fi
+    if architecture=$(ask_docker version --format '{{.Server.Arch}}'); then
+      emit architecture "${architecture%%"$nl"*}"
+      stamp=$daemon_stamp
+    fi
     # Docker never had the versions 2 to 9, which Podman has.
     case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$stamp"; return ;; esac
   fi
