@@ -3,12 +3,9 @@ import type { StoredParams } from '../../change/params.ts';
 import { buildProcedureForCluster } from '../../change/planning.ts';
 import { type ChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import type { SavedState } from '../../change/saved-state.ts';
-import type { Identities } from '../../cluster/identity/identities.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
 import { inRecordedOrder, type LockRecord } from '../../lock/record.ts';
-import { mergeVoters } from '../../lock/votes.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import type { LockRequest } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 import { addressChangeOf } from './address-change.ts';
 import { findHostConfig, participatingHosts } from './change-hosts.ts';
@@ -22,6 +19,7 @@ import {
   type TypedConsent,
 } from './model.ts';
 import { adoptRecordedNames } from './recorded-names.ts';
+import { withRecordedVoters } from './recorded-voters.ts';
 import { whyNotResumable } from './resumable.ts';
 import { startLockedChange } from './start.ts';
 import { lockChangedMessage } from './take-lock.ts';
@@ -91,32 +89,6 @@ const whyHostsDiffer = (
   return withUnlockAdvice(
     `${notInRecord.join(' ')} became a peer after ${record.who} started this, and was not checked.`,
   );
-};
-
-/**
- * Adds the peers that voted at the start of the change to a request for its lock. In a request, `peers` are all voters,
- * and `members` are the voters that belong to the cluster already, so without a host that is being added.
- */
-const withRecordedVoters = (
-  request: LockRequest,
-  kind: ChangeKind,
-  record: LockRecord,
-  { hostOf }: Identities,
-): LockRequest => {
-  const { target, newHosts = [] } = record;
-  // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for
-  // one host only: majorities of two lists that differ by one host always overlap.
-  const removesOneHost = procedures[kind].effect === 'removes' && newHosts.length === 0;
-  const leaving = removesOneHost ? record.peers.filter((peer) => peer === target) : [];
-  // A dead target that only a person could match with its entry in PEERS was counted twice at the start. The
-  // record has its address, but the entry may be a name. Any new change would now count that name as the target, too.
-  const isTargetAgain = (peer: HostAddress) =>
-    target !== null && peer !== target && (peer === record.addresses?.[0] || hostOf(peer) === target);
-  return {
-    ...request,
-    peers: [...request.peers, ...record.peers.filter((peer) => !isTargetAgain(peer))],
-    members: mergeVoters(request.members ?? request.peers, leaving),
-  };
 };
 
 /**
