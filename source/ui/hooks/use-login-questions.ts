@@ -1,8 +1,8 @@
 import { useEffect, useSyncExternalStore } from 'react';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { loginDialog } from '../dialogs.ts';
-import { pendingConfirmationId } from '../keys/change.ts';
 import { type Ui, watchScreens } from '../keys/key-binding.ts';
+import { pendingConfirmationId } from '../keys/pending-question.ts';
 import { goBack, type Screen } from '../ui-state.ts';
 
 const subscribeToNothing = () => () => {};

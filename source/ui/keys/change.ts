@@ -1,8 +1,7 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { hasNoNewCause } from '../../change/checks/result.ts';
-import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
+import type { ChangeAction } from '../../change/describe/panel.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
-import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
@@ -17,11 +16,10 @@ import type { Arguments } from '../../change/params.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
-import { type Step, trafficOf } from '../../change/steps/step.ts';
+import { trafficOf } from '../../change/steps/step.ts';
 import { overrideWord } from '../../host/inventory.ts';
-import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
+import type { ChangeState } from '../../session/change/model.ts';
 import { confirmWordField, type Dialog, reasonField } from '../dialogs.ts';
-import { tooSoonNotice } from '../shown-frame.ts';
 import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
 import { askArguments } from './ask-arguments.ts';
 import {
@@ -37,64 +35,15 @@ import { type KeyName, keyLabel } from './key-names.ts';
 import { runLockOperation } from './lock.ts';
 import { openChangePlan } from './open-plan.ts';
 import { copyShown } from './pages.ts';
+import {
+  onlyIfQuestionWasRead,
+  pendingConfirmationId,
+  type StepKeyContext,
+  screenChangedNotice,
+  sendIfStillCurrent,
+} from './pending-question.ts';
 
-// The keys of the change screen. Its panel (the box) asks about the current step, `run.at`, and offers actions. The
-// change goes on while a person reads or types, so a confirmation first checks that its question is still the same.
-
-const screenChangedNotice = 'The screen changed. Read it again: nothing was done.';
-
-/** Returns the id of the confirmation that the current step waits for, or null if it waits for none. */
-export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
-  const phase = run.phases[run.at];
-  return phase?.phase === 'ready' ? phase.confirmationId : null;
-};
-
-/**
- * Returns a string that identifies what a key would confirm or accept now, or null if nothing is asked. It includes the
- * run's id, because a plan and the change that starts from it use the same confirmation ids.
- */
-export const pendingQuestionKey = (snapshot: ChangeState, panel: Panel | null): string | null => {
-  const { run } = snapshot;
-  const warningsToAccept = panel?.accepts;
-  if (warningsToAccept) return `${run.id} ${warningsToAccept.length} ${openWarningsKey(run)}`;
-  const confirmationId = pendingConfirmationId(snapshot);
-  return confirmationId === null ? null : `${run.id} ${confirmationId}`;
-};
-
-/** What the handler of a key on the change screen gets: the change, its state and its current step. */
-type StepKeyContext = {
-  readonly ui: Ui;
-  readonly change: ActiveChange;
-  readonly snapshot: ChangeState;
-  readonly step: Step;
-};
-
-/** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
-const onlyIfQuestionWasRead = (decide: (current: StepKeyContext) => void) => (current: StepKeyContext) => {
-  const { ui, snapshot } = current;
-  const questionKey = pendingQuestionKey(snapshot, ui.context().panel);
-  const shownQuestionKey = ui.shownFrame.shown.confirmationId;
-  if (ui.shownFrame.tooSoon) return ui.say(tooSoonNotice);
-  const isPartlyOffScreen = ui.drawing().cut;
-  if (isPartlyOffScreen) return ui.say('Read to the end first: Space. Nothing was done.');
-  if (questionKey === null || questionKey !== shownQuestionKey) return ui.say(screenChangedNotice);
-  decide(current);
-};
-
-/** Sends a decision about a step, unless that step is over or `isStillValid` is false for the newest state. */
-const sendIfStillCurrent = (
-  { ui, change, step }: StepKeyContext,
-  event: HumanEvent,
-  isStillValid = (_: ChangeState) => true,
-) => {
-  const snapshot = change.snapshot();
-  const isStepOver = snapshot.run.ended !== null || snapshot.steps[snapshot.run.at]?.id !== step.id;
-  if (isStepOver || !isStillValid(snapshot)) return ui.say(screenChangedNotice);
-  change.send(event);
-  // A confirmation that is still pending was not accepted: the readings were too old, and are being renewed.
-  if (event.kind === 'confirmed' && pendingConfirmationId(change.snapshot()) === event.confirmationId)
-    ui.say('The hosts are checked once more. Press the key again in a moment.');
-};
+// The keys of the change screen. Its panel (the box) asks about the current step, `run.at`, and offers actions.
 
 /** The fields that a `confirmed` event needs to cover one step, all steps of its question, or the other peers too. */
 const scopeFields = { step: {}, group: { group: true }, rest: { rest: true } } as const;

@@ -4,9 +4,9 @@ import { changeKinds, procedures } from '../../../source/change/procedures/index
 import { primePeer } from '../../../source/change/procedures/prime.ts';
 import { syncConfig } from '../../../source/change/procedures/sync.ts';
 import { draw } from '../../../source/ui/draw.ts';
-import { pendingQuestionKey } from '../../../source/ui/keys/change.ts';
 import { bindingLabel, findBindings, keyBindings } from '../../../source/ui/keys/index.ts';
 import { keyLabel } from '../../../source/ui/keys/key-names.ts';
+import { pendingQuestionKey } from '../../../source/ui/keys/pending-question.ts';
 import { currentDialog } from '../../../source/ui/screen-context.ts';
 import { ShownFrame } from '../../../source/ui/shown-frame.ts';
 import { sampleSession } from '../../support/screens/models.ts';
