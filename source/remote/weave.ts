@@ -97,11 +97,14 @@ export const EXIT_WEAVE_MAY_RUN = 76;
 export const weaveWipe = (peer: HostConfig): Command<'changes'> =>
   resetCommand(peer, 'weave-wipe', scripts.weaveWipe, ['reset', '--force']);
 
+/** The exit code of a script that has left a stopped Docker alone, and so has not run its command. */
+export const EXIT_DOCKER_ASLEEP = 69;
+
 /**
- * The exit codes of `weavePrime` that mean that priming didn't start. 7 comes from the weave script, 69 means that
- * Docker doesn't run, 70 that no temporary folder could be made, and 125 to 127 come from Docker.
+ * The exit codes of `weavePrime` that mean that priming didn't start. 7 comes from the weave script, 70 means that no
+ * temporary folder could be made, and 125 to 127 come from Docker.
  */
-export const primeNotStartedCodes: readonly number[] = [7, 69, 70, 125, 126, 127];
+export const primeNotStartedCodes: readonly number[] = [7, EXIT_DOCKER_ASLEEP, 70, 125, 126, 127];
 
 /**
  * Builds `weave prime`, which starts the first allocation of addresses.

@@ -19,7 +19,7 @@ import { scripts } from '../../../source/remote/scripts.ts';
 import { STAMPS_WORD } from '../../../source/remote/stamps.ts';
 import { rmpeerNotRunCodes, tombstonesUnchangedCodes } from '../../../source/remote/tombstones.ts';
 import { EXIT_HOST_UNCHANGED, loadImages, previewDownload } from '../../../source/remote/upgrade.ts';
-import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART } from '../../../source/remote/weave.ts';
+import { EXIT_DOCKER_ASLEEP, EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART } from '../../../source/remote/weave.ts';
 import { NAME_ALIAS } from '../../../source/weave/harmless-patterns.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 
@@ -76,6 +76,7 @@ describe('TypeScript and the scripts agree', () => {
     ['lockRelease', `echo "${RECORD_WORD} $1"`],
     ['weaveReset', `refuse ${EXIT_WOULD_RESTART} unit-restarts`],
     ['weaveWipe', `refuse ${EXIT_WEAVE_MAY_RUN} weave-runs`],
+    ['weavePrime', `explain docker-asleep; return ${EXIT_DOCKER_ASLEEP};`],
     ['weaveRmpeer', `case $code in ${rmpeerNotRunCodes.join(' | ')}) exit 1`],
     ['scriptPlace', `refuse ${EXIT_HOST_UNCHANGED} script-differs`],
     ['scriptPreview', `echo ${BYTES_FOLLOW} `],
