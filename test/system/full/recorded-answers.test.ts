@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { startDemo } from '../../../source/demo/cluster.ts';
 import { type Release, releaseImages, releases } from '../../../source/demo/releases.ts';
@@ -86,28 +87,45 @@ const notRecordedYet = allFacts
   .flatMap(([name, { fields }]) => (isModelled(name) ? [] : Object.keys(fields)))
   .filter((field) => releases.every((release) => !JSON.stringify(recorded(release)).includes(`= ${field} `)));
 
-const forms = (answers: Answers) =>
-  Object.fromEntries(
-    Object.entries(answers).map(([title, answer]) => [
-      title,
-      formOf(withoutFields(answer, [...notSimulated, ...notRecordedYet])),
-    ]),
-  );
+const tours = new Map<Release, Promise<Answers>>();
+const simulatedAnswers = (release: Release) => {
+  const answers = tours.get(release) ?? simulated(release).then(tour);
+  tours.set(release, answers);
+  return answers;
+};
+
+const compare = async (release: Release, leftOut: readonly string[]) => {
+  const forms = (answers: Answers) =>
+    Object.fromEntries(
+      Object.entries(answers)
+        // The recorded hosts with weave 2.8.1 had no nft. Simulated hosts have it, and so never read counters.
+        .filter(([title]) => release !== '2.8.1' || !title.endsWith(': trace'))
+        .map(([title, answer]) => [title, formOf(withoutFields(answer, [...leftOut, ...notRecordedYet]))]),
+    );
+  return { simulated: forms(await simulatedAnswers(release)), real: forms(recorded(release)) };
+};
 
 it.each(releases)(
   'simulated hosts answer each command as real hosts with weave %s did',
   needs('Linux'),
   async (release) => {
-    // The recorded hosts with weave 2.8.1 had no nft. Simulated hosts have it, and so never read counters.
-    const compared = (answers: Answers) =>
-      forms(
-        Object.fromEntries(
-          Object.entries(answers).filter(([title]) => release !== '2.8.1' || !title.endsWith(': trace')),
-        ),
-      );
-    expect(compared(await tour(await simulated(release)))).toEqual(compared(recorded(release)));
+    const { simulated, real } = await compare(release, notSimulated);
+    expect(simulated).toEqual(real);
   },
 );
+
+it('leaves out only fields in which simulated hosts differ', needs('Linux'), async () => {
+  const needless = new Set(notSimulated);
+  for (const field of notSimulated)
+    for (const release of releases) {
+      const { simulated, real } = await compare(
+        release,
+        notSimulated.filter((other) => other !== field),
+      );
+      if (!isDeepStrictEqual(simulated, real)) needless.delete(field);
+    }
+  expect([...needless]).toEqual([]);
+});
 
 it('leaves out a field with all its lines, and no other', () => {
   const answer = { code: 0, stdout: '= unit a\n= unit-name b\n! unit why\n= unit c\n', stderr: '' };

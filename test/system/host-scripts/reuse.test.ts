@@ -17,6 +17,7 @@ const listed = (id: string) => `${id} web "/w/w serve" Up 5 minutes on=bridge`;
 const ANSWERS = {
   daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=7',
   version: '28.5.2 1.24 1.51',
+  architecture: 'amd64',
   images: 'site/weave:2.9.0 aaaaaaaaaaaa',
   image: 'amd64 site/weave:2.9.0',
   listing: listed('111111111111'),
@@ -40,7 +41,7 @@ function openHost() {
     esac`,
     docker: `answer() { echo $1 >>{}/asked; grep . {}/$1; }
     case "$*" in
-      version*Arch*) echo amd64 ;;
+      version*Arch*) grep . {}/architecture ;;
       version*) answer version ;;
       'image inspect'*) answer image ;;
       *HostConfig.Dns*) answer servers ;;
@@ -100,6 +101,14 @@ describe('the reading under the lock', needs('Linux'), () => {
     const { read } = openHost();
     expect(await read('plan')).toEqual({ asked: ['image', 'policy', 'servers', 'version'], seen: FIRST });
     expect(await read('change')).toEqual({ asked: [], seen: FIRST });
+  });
+
+  it('asks Docker again if it has told its version, but not its architecture', async () => {
+    const { change, read } = openHost();
+    change({ architecture: '' });
+    expect((await read('plan')).seen).toMatchObject({ docker: FIRST.docker, architecture: null });
+    change({ architecture: FIRST.architecture });
+    expect(await read('change')).toEqual({ asked: ['version'], seen: FIRST });
   });
 
   it.each<[string, Answers, string, object]>([
