@@ -99,6 +99,8 @@ const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> 
       if (stopping || !(error instanceof CannotMeasure)) throw error;
       note(`${name} could not be measured: ${error.message}`);
       code = 1;
+      // The page takes only a whole run.
+      if (options.write) break;
     }
   }
   process.stdout.write(`${caption}\n`);

@@ -10,9 +10,9 @@ import { readHostCommand } from '../../source/remote/read-host.ts';
 import type { BenchHost } from './conditions.ts';
 import { containersOf } from './containers.ts';
 
-/** The options that weave's script gives to the router by default. */
+/** The options that weave's script gives to the router with `WEAVE_NO_FASTDP`. */
 const ROUTER_OPTIONS = `--port 6783 --nickname NAME --host-root=/host --docker-bridge docker0 --weave-bridge weave
-  --datapath datapath --ipalloc-range 10.32.0.0/12 --dns-listen-address 172.17.0.1:53 --http-addr 127.0.0.1:6784
+  --datapath datapath --no-fastdp --ipalloc-range 10.32.0.0/12 --dns-listen-address 172.17.0.1:53 --http-addr 127.0.0.1:6784
   --status-addr 127.0.0.1:6782 --resolv-conf /var/run/weave/etc/resolv.conf -H unix:///var/run/weave/weave.sock --plugin --proxy`;
 
 /** Returns the paths that all hosts share, by the console's setting. */
@@ -40,7 +40,7 @@ const writeModelHost = (folder: string, addresses: readonly string[]): void => {
   const { weave, environmentFile, machineIdFile } = hostPaths(folder);
   const unit = join(folder, 'weave.service');
   writeFileSync(machineIdFile, 'ID\n');
-  writeFileSync(environmentFile, `PEERS="${addresses.join(' ')}"\n`);
+  writeFileSync(environmentFile, lines([`PEERS="${addresses.join(' ')}"`, 'WEAVE_NO_FASTDP=1']));
   writeFileSync(
     unit,
     lines([
