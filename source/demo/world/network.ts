@@ -26,7 +26,8 @@ export abstract class Network {
   latency: Millis = 0;
   readonly #byAddressOrName = new Map<string, Host>();
   readonly #cutPairs = new Set<string>();
-  readonly #pairsLosingLargePackets = new Set<string>();
+  /** For each pair that loses large packets, the weavers that have measured its path before. */
+  readonly #weaversWithWrongMtu = new Map<string, readonly (Weaver | null)[]>();
 
   constructor(random: Random, epoch: number) {
     this.random = random;
@@ -111,14 +112,15 @@ export abstract class Network {
     this.packetsChanged();
   }
 
-  /** Whether large packets vanish between two hosts. Weave doesn't notice that. */
+  /** Whether large packets vanish between two hosts. Weave notices that only when one of them starts again. */
   losesLargePackets(a: HostId, b: HostId): boolean {
-    return this.#pairsLosingLargePackets.has(pairKey(a, b));
+    const weavers = this.#weaversWithWrongMtu.get(pairKey(a, b));
+    return weavers !== undefined && [a, b].every((id) => weavers.includes(this.host(id).weaver));
   }
 
   loseLargePackets(a: HostId, b: HostId, areLost: boolean): void {
-    if (areLost) this.#pairsLosingLargePackets.add(pairKey(a, b));
-    else this.#pairsLosingLargePackets.delete(pairKey(a, b));
+    if (areLost) this.#weaversWithWrongMtu.set(pairKey(a, b), [this.host(a).weaver, this.host(b).weaver]);
+    else this.#weaversWithWrongMtu.delete(pairKey(a, b));
   }
 
   blockUdp(id: HostId, blocked: boolean): void {

@@ -144,3 +144,16 @@ it('refuses a peer of another cluster', () => {
   expect(bench.established('h4')).toBe(0);
   expect(bench.ring('h4')).toEqual(['10.32.0.0/1048576 h4 v0']);
 });
+
+it.each([
+  ['h1', false],
+  ['h2', false],
+  ['h3', true],
+])('after a restart of %s, large packets between h1 and h2 are still lost: %s', (id, areLost) => {
+  const bench = primed(3);
+  bench.world.loseLargePackets('h1', 'h2', true);
+  bench.world.exit(id, 0);
+  bench.launch(id);
+  bench.pass(5);
+  expect(bench.world.losesLargePackets('h1', 'h2')).toBe(areLost);
+});
