@@ -1,4 +1,5 @@
-import { allHostRefs, hostRef, type Message, msg, pathRef } from '../../base/text/message.ts';
+import { allHostRefs, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { pathOnHost } from '../../cluster/host-layout.ts';
 import { NO_HOST } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import {
@@ -131,7 +132,7 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig): Step => {
   const on = peer.address;
   const title = (who: Message) => msg`Mark ${deadPeerRef(removal)} as removed on ${who}`;
   const label = msg`mark ${hostRef(id)}`;
-  const tombstoneFile = pathRef(on, `${peer.stateDir}/reclaimed`);
+  const tombstoneFile = pathOnHost(`${peer.stateDir}/reclaimed`, peer.layout?.root);
   return step({
     ...perPeerFields('mark', on, title, label),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
