@@ -78,6 +78,7 @@ import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' 
 import probeFirewallSimulateAwk from './scripts/probe/firewall-simulate.awk' with { type: 'text' };
 import probeHexAwk from './scripts/probe/hex.awk' with { type: 'text' };
 import probeHooks from './scripts/probe/hooks.sh' with { type: 'text' };
+import probeImages from './scripts/probe/images.sh' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
@@ -194,6 +195,7 @@ const includes = {
   'probe/sockets.sh': probeSockets,
   'probe/hooks.sh': probeHooks,
   'probe/ready.sh': probeReady,
+  'probe/images.sh': probeImages,
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,

@@ -65,6 +65,7 @@ exec 2>/dev/null </dev/null
 . ./probe/environment.sh
 . ./probe/docker.sh
 . ./probe/container.sh
+. ./probe/images.sh
 . ./probe/start.sh
 . ./probe/network.sh
 . ./probe/bridge.sh

@@ -110,7 +110,7 @@ emit_userspace() {
 }
 
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that
-# optional group of facts. The emit_ functions for images and iptables are in start.sh.
+# optional group of facts.
 inspect() {
   emit_fence_state
   if wants job; then emit_job; fi
