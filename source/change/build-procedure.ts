@@ -6,7 +6,7 @@ import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
-import { savingAbsentPeers } from './engine/absence.ts';
+import { withAbsentPeersSaved } from './engine/absence.ts';
 import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
 import {
@@ -20,9 +20,9 @@ import {
 import type { SavedState } from './saved-state.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
-import { warningOfObservers } from './steps/observers.ts';
+import { withObserverWarning } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
-import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
+import { commandOf, hostAddresses, requireHost, type Step, withRequiredHosts } from './steps/step.ts';
 import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 import { stepsOfChecklist } from './turn/checklist.ts';
@@ -59,7 +59,7 @@ const withExtendedPreCheck = (
 ): readonly Step[] => {
   const [given, ...rest] = stepsOf(saved);
   if (!given) return [];
-  const first = savingAbsentPeers(given);
+  const first = withAbsentPeersSaved(given);
   const cutOff = hostsOfTurns(turns, ({ stop }) => stop);
   // The saved state and the later steps rely on a reading of every host.
   const preCheck = {
@@ -149,7 +149,7 @@ function completeChecklist(
   // A change can't do without a host that it is about, as long as a required step there is still to come.
   const withReliance = (step: Step): Step =>
     step.on !== null && subjects.includes(step.on) && step.optional === undefined
-      ? relyingOn([step.on], step)
+      ? withRequiredHosts([step.on], step)
       : step;
   // There may be hundreds of steps, and every update of the run asks for them.
   const itemsOf = memoize((saved: SavedState) => {
@@ -159,7 +159,7 @@ function completeChecklist(
   });
   const turns = (saved: SavedState) => itemsOf(saved).flatMap(turnsOf);
   const stepsOf = (saved: SavedState) => {
-    if (spec.testsNoTraffic) return itemsOf(saved).flatMap(ownSteps);
+    if (spec.skipsTurnSafeguards) return itemsOf(saved).flatMap(ownSteps);
     const change = { id: runId, kind: spec.kind, isWayBack: spec.isWayBack === true, hosts, saved };
     return stepsOfChecklist(itemsOf(saved), { ...change, turns: turns(saved) }, testedHosts);
   };
@@ -200,7 +200,7 @@ export const buildProcedure = (
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
   const leftOutObservers = spec.effect === 'restarts-all' ? observers : [];
   const completed = completeChecklist(spec, checklist, hosts, testedHosts, subjects, runId);
-  const steps = warningOfObservers(completed.steps, leftOutObservers);
+  const steps = withObserverWarning(completed.steps, leftOutObservers);
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {

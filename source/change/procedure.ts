@@ -166,7 +166,7 @@ type Declaration<Kind extends string, Params> = {
    * Set if it tests no traffic, because it starts and stops nothing and also runs where nobody can accept a
    * warning.
    */
-  readonly testsNoTraffic?: true;
+  readonly skipsTurnSafeguards?: true;
   /** Set if it undoes an earlier change, and so also starts the units that have failed after that one. */
   readonly isWayBack?: true;
   /** Set if a new change of this kind does only the work that a paused one has left. */

@@ -20,7 +20,7 @@ import {
 // What a host saves before it stops weave, so that it can bring that back by itself.
 
 /** Makes a stop save the units and the additions of these hosts, for the step that restores them. */
-export function keepingOnHosts(
+export function withRestoreDataOn(
   stop: Step,
   hosts: readonly HostConfig[],
   saved: SavedState,

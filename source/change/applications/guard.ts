@@ -21,7 +21,7 @@ import {
   applicationsAtStake,
   findAtStake,
   findOut,
-  findUnattended,
+  findOutDuringChange,
   type OutApplication,
   TIES,
 } from './out-elsewhere.ts';
@@ -213,7 +213,7 @@ export const stopGuard = (own: readonly HostAddress[], peers: readonly HostAddre
       const looked = present.filter((id) => own.includes(id) || !isInTurn(saved, id));
       const isStopped = (id: HostAddress) =>
         !runsWeave(context, id) && savedOutages(saved).some(({ host, open }) => host === id && open);
-      const { out, unlisted } = findRisks(context, [own], looked, findUnattended);
+      const { out, unlisted } = findRisks(context, [own], looked, findOutDuringChange);
       const drained = findDrained(
         context,
         [own],

@@ -99,7 +99,7 @@ function reviveStep(host: HostConfig): Step {
 }
 
 /** Makes the start of a maintenance plan that step, if the host had containers. */
-export function notingContainers(start: Step, turn: Turn, { saved }: ChangeScope): Step {
+export function withContainersStepPlanned(start: Step, turn: Turn, { saved }: ChangeScope): Step {
   const id = start.on;
   if (id === null || !isMaintenance(turn) || !isInTurn(saved, id)) return start;
   // A resumed change may have yet to read the host's list.
@@ -117,7 +117,7 @@ export function containersStep(turn: Turn, { saved, hosts }: ChangeScope): Step 
 }
 
 /** Keeps after-start out of the job of a start while containers are missing, since it puts the host back into service. */
-export function awaitingContainers(hook: Step | undefined, turn: Turn): Step | undefined {
+export function withWaitForContainers(hook: Step | undefined, turn: Turn): Step | undefined {
   const action = commandOf(hook);
   if (!hook || !action || !isMaintenance(turn)) return hook;
   const inJob: typeof action.inJob = (id, context) =>

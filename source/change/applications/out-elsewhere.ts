@@ -152,7 +152,7 @@ export function findOut(
 }
 
 /** The same within a change, where the comparison has the say about all that it follows. */
-export function findUnattended(
+export function findOutDuringChange(
   context: CheckContext,
   host: HostAddress,
   atStake: readonly AtStake[],

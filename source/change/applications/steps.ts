@@ -16,7 +16,7 @@ import { findAtRisk } from './additions/at-risk.ts';
 import { warnOfLeftovers } from './additions/leftovers.ts';
 import { additionsState, NOT_CAPTURED_YET, restoresAdditions } from './additions/saved-additions.ts';
 import { warnOfUnrestorable } from './additions/unrestorable.ts';
-import { keepingOnHosts } from './capture.ts';
+import { withRestoreDataOn } from './capture.ts';
 import { restoreStep, stateAfterRestore } from './restore.ts';
 import { restoresUnits, unitState, unitsToRestore } from './stopped-units.ts';
 
@@ -53,7 +53,7 @@ function noteHostsToRestore(context: CheckContext, change: ChangeScope): SavedSt
   };
 }
 
-export function planningRestores(preCheck: Step, change: ChangeScope): Step {
+export function withRestorePlan(preCheck: Step, change: ChangeScope): Step {
   const restarted = restartedHosts(change.turns);
   if (restarted.length === 0) return preCheck;
   const warned = alsoChecking(preCheck, [
@@ -67,13 +67,13 @@ export function planningRestores(preCheck: Step, change: ChangeScope): Step {
  * Makes a stop save what its hosts must have again. It skips a host that an earlier turn has stopped, unless that has a
  * restore planned: planning one now would insert a step among those that are already done.
  */
-export function keepingForRestore(stop: Step, turn: Turn, change: ChangeScope): Step {
+export function withRestoreData(stop: Step, turn: Turn, change: ChangeScope): Step {
   if (!isRestart(turn)) return stop;
   const { hosts, turns, saved } = change;
   const stoppedBefore = restartedHosts(turns.slice(0, positionOf(turn, change)));
   const ids = stepHosts(stop).filter((id) => !stoppedBefore.includes(id) || needsRestore(saved, id));
   const keeping = hosts.filter(({ address }) => ids.includes(address));
-  return keepingOnHosts(stop, keeping, saved, change);
+  return withRestoreDataOn(stop, keeping, saved, change);
 }
 
 /** Returns the restore that follows the start of a turn, in the group of that start. */
@@ -112,7 +112,7 @@ export function lateRestoreSteps(turn: Turn, change: ChangeScope): readonly Step
 export const finalRestoreSteps = (change: ChangeScope): readonly Step[] =>
   repeatedRestores('names-late', hostsToRestore(restartedHosts(change.turns), change), change);
 
-export function readingRestored(finalCheck: Step, change: ChangeScope): Step {
+export function withRestoreReads(finalCheck: Step, change: ChangeScope): Step {
   const ids = hostAddresses(hostsToRestore(restartedHosts(change.turns), change));
   return alsoReading(finalCheck, readsOn(ids, 'names', 'applications'));
 }

@@ -8,9 +8,9 @@ import {
   alsoChecking,
   alsoReading,
   alsoSaving,
+  alsoSavingBefore,
   hostAddresses,
   type Step,
-  savingBefore,
   startsWeave,
   stepHosts,
   trafficOf,
@@ -74,7 +74,7 @@ const asksAbout = (context: CheckContext, own: readonly HostAddress[], id: HostA
  * Makes the stop of a restart save the baselines. Its own hosts get theirs before a drain, which may stop applications,
  * and the others only after the second guard. A stop that finds weave stopped sends nothing, and so saves them at its end.
  */
-export function capturing(stop: Step, turn: Turn, { hosts, change }: Site): Step {
+export function withApplicationBaseline(stop: Step, turn: Turn, { hosts, change }: Site): Step {
   if (!isRestart(turn)) return stop;
   const own = stepHosts(stop);
   const kind = finishesAlone(turn) ? 'job' : 'open';
@@ -89,8 +89,8 @@ export function capturing(stop: Step, turn: Turn, { hosts, change }: Site): Step
       ),
     );
   let step = alsoReading(stop, readsOn(own, 'applications'));
-  step = savingBefore(step, (context) => capture(context, own), 'drain');
-  step = savingBefore(step, (context) => capture(context, [...new Set([...own, ...hosts])]));
+  step = alsoSavingBefore(step, (context) => capture(context, own), 'drain');
+  step = alsoSavingBefore(step, (context) => capture(context, [...new Set([...own, ...hosts])]));
   return alsoSaving(step, (context) =>
     capture(
       context,
@@ -100,7 +100,7 @@ export function capturing(stop: Step, turn: Turn, { hosts, change }: Site): Step
 }
 
 /** Holds a stop or a reset back while a replica may be missing. */
-export function guarding(stop: Step, site: Site): Step {
+export function withReplicaGuard(stop: Step, site: Site): Step {
   const { hosts, saved, change } = site;
   if (hosts.length === 0) return stop;
   const own = stepHosts(stop);
@@ -122,7 +122,7 @@ export function guarding(stop: Step, site: Site): Step {
         nothingIsGone({ ...site, hostsIn: awaited }, listed),
       ];
   return {
-    ...savingBefore(stop, guard.accept),
+    ...alsoSavingBefore(stop, guard.accept),
     preconditions: [...stop.preconditions, ...waits, guard.check],
     rechecksAfterAnswer: true,
     observe: (context, since) => ({
@@ -133,7 +133,7 @@ export function guarding(stop: Step, site: Site): Step {
 }
 
 /** Makes a step after a start wait for the applications. No question at the final check could prevent anything. */
-export function awaiting(step: Step, site: Site): Step {
+export function withWaitForApplications(step: Step, site: Site): Step {
   const { hosts, saved } = site;
   if (hosts.length === 0) return step;
   const watch = { ...site, hostsIn: (context: CheckContext) => hosts.filter((id) => hasList(context, id)) };
@@ -172,7 +172,7 @@ export function watchedSite(change: ChangeScope): Site {
 }
 
 /** Makes the pre-check guard all turns in advance, and save the first baselines. */
-export function surveying(preCheck: Step, change: ChangeScope): Step {
+export function withApplicationSurvey(preCheck: Step, change: ChangeScope): Step {
   const peers = hostAddresses(change.hosts);
   const stops = change.turns.filter(takesPeerOut).map(turnHosts);
   const guard = stops.length > 0 ? planGuard(stops, peers) : undefined;

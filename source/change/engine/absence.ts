@@ -18,7 +18,7 @@ const isAway = (context: CheckContext, id: HostAddress, answer: Expected['answer
 };
 
 /** Makes a pre-check save which of the hosts that it `expects` are absent. */
-export const savingAbsentPeers = (preCheck: Step): Step => {
+export const withAbsentPeersSaved = (preCheck: Step): Step => {
   const { expects } = preCheck;
   if (expects === undefined) return preCheck;
   const saveState = (context: CheckContext): SavedState => {

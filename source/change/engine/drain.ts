@@ -93,7 +93,7 @@ function startPutBack(run: Run, event: Leaving['event'], now: Millis): RunUpdate
 }
 
 /** Holds back an `update` that would leave hosts drained for no stop, and puts these back first. */
-export function puttingBackFirst(before: Run, event: RunEvent, update: RunUpdate, now: Millis): RunUpdate {
+export function withPutBackFirst(before: Run, event: RunEvent, update: RunUpdate, now: Millis): RunUpdate {
   const [after, effects] = update;
   if (before.drained.length === 0 || after === before) return update;
   if (event.kind === 'skip' || event.kind === 'roll-back') return startPutBack(before, event, now) ?? update;

@@ -14,7 +14,7 @@ import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
-import { onHookOutcome, puttingBackFirst } from './drain.ts';
+import { onHookOutcome, withPutBackFirst } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
 import { onWorkDone } from './maintenance.ts';
 import { withObservedMisses } from './missed-restart.ts';
@@ -312,4 +312,4 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
  * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
  */
 export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
-  puttingBackFirst(run, event, applyEvent(run, event, now), now);
+  withPutBackFirst(run, event, applyEvent(run, event, now), now);

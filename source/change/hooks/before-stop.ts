@@ -22,12 +22,12 @@ import {
 import {
   alsoChecking,
   alsoSaving,
+  alsoSavingBefore,
   commandOf,
   isAlreadyDone,
   receivingHosts,
   requireHost,
   type Step,
-  savingBefore,
 } from '../steps/step.ts';
 import { type ChangeScope, isMaintenance, type Turn, takesPeerOut, turnHosts } from '../steps/turn.ts';
 import { canDrain } from './checks.ts';
@@ -87,7 +87,7 @@ const drainOf = (step: Step, turn: Turn, change: ChangeScope): Drain => ({
 });
 
 /** Returns the action with before-stop in front of its commands, as a person would paste them. */
-function showingDrain(action: CommandAction, step: Step, turn: Turn, change: ChangeScope): CommandAction {
+function withDrainShown(action: CommandAction, step: Step, turn: Turn, change: ChangeScope): CommandAction {
   const { disable } = turn;
   return withShownCommands(action, step.on, ({ on, command: { says, does } }, context) => {
     const { beforeStop, afterStart } = confirmedHooks(context, on);
@@ -101,7 +101,7 @@ function showingDrain(action: CommandAction, step: Step, turn: Turn, change: Cha
 }
 
 /** Gives the stop of a turn its drain. The step that disables the unit gets it, too, since a failed hook must find that untouched. */
-export function drainedFirst(given: Step, turn: Turn, change: ChangeScope): Step {
+export function withDrain(given: Step, turn: Turn, change: ChangeScope): Step {
   const action = commandOf(given);
   if (action === undefined || !takesPeerOut(turn)) return given;
   const ids = hostsWith('before-stop', turn, change);
@@ -110,7 +110,7 @@ export function drainedFirst(given: Step, turn: Turn, change: ChangeScope): Step
   return {
     ...alsoChecking(step, [canDrain(ids)]),
     action: {
-      ...showingDrain(action, step, turn, change),
+      ...withDrainShown(action, step, turn, change),
       drain: drainOf(step, turn, change),
       unchanged: [...(action.unchanged ?? []), EXIT_NOT_DRAINED],
       alsoConfirmed: (context) => ids.map((id) => confirmedHooks(context, id)),
@@ -132,7 +132,7 @@ export function isConfirmedHook(context: CheckContext, id: HostAddress): boolean
 }
 
 /** Makes the stop of a maintenance announce after-start, so that its confirmation covers that hook. */
-function confirmingAfterStart(stop: Step, id: HostAddress): Step {
+function withAfterStartAnnounced(stop: Step, id: HostAddress): Step {
   const action = commandOf(stop);
   if (action === undefined) return stop;
   const note = 'Once weave, its units and its names are back, after-start runs without another question.';
@@ -140,13 +140,13 @@ function confirmingAfterStart(stop: Step, id: HostAddress): Step {
     does: does ? msg`${does} ${note}` : note,
   }));
   const alsoConfirmed = (context: CheckContext) => confirmedHooks(context, id);
-  return savingBefore({ ...stop, action: { ...shown, alsoConfirmed } }, (context) =>
+  return alsoSavingBefore({ ...stop, action: { ...shown, alsoConfirmed } }, (context) =>
     maintenanceState.write({ confirmed: [id, confirmedHooks(context, id).afterStart ?? ''] }),
   );
 }
 
 /** Makes the stop or the start of a turn leave after-start owed. The host refuses a stop whose drain doesn't hold. */
-export function owingAfterStart(step: Step, turn: Turn, change: ChangeScope): Step {
+export function withAfterStartDebt(step: Step, turn: Turn, change: ChangeScope): Step {
   const action = commandOf(step);
   const isStop = step.id === turn.stop?.id;
   const needsDrain = isStop && takesPeerOut(turn);
@@ -160,10 +160,10 @@ export function owingAfterStart(step: Step, turn: Turn, change: ChangeScope): St
     const hooks = { ...confirmedHooks(context, sent.on), ...(!needsDrain && { beforeStop: undefined }) };
     return withHooksAround(requireHost(change.hosts, sent.on), occasionOf(turn, change), hooks, fate, inner);
   };
-  const owing = savingBefore({ ...step, action: { ...action, saveOnHost } }, ({ saved }) =>
+  const owing = alsoSavingBefore({ ...step, action: { ...action, saveOnHost } }, ({ saved }) =>
     saveDebts(saved, debtors),
   );
   if (fate === 'leaves') return alsoSaving(owing, (context) => savePayments(context, debtors));
   const [debtor] = debtors;
-  return debtor && isStop && isMaintenance(turn) ? confirmingAfterStart(owing, debtor) : owing;
+  return debtor && isStop && isMaintenance(turn) ? withAfterStartAnnounced(owing, debtor) : owing;
 }

@@ -15,7 +15,7 @@ function dueHosts({ turns, hosts }: ChangeScope): HookHosts {
 }
 
 /** Makes the pre-check warn of hooks that can't run, and save which will. The hosts `joining` are new. */
-export function planningHooks(preCheck: Step, change: ChangeScope, joining: readonly HostAddress[]): Step {
+export function withHookPlan(preCheck: Step, change: ChangeScope, joining: readonly HostAddress[]): Step {
   const due = dueHosts(change);
   if (due['after-start'].length === 0) return preCheck;
   const warned = alsoChecking(preCheck, hookWarnings(change.hosts, due, joining));

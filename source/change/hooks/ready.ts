@@ -23,7 +23,7 @@ function isUnderWay(context: CheckContext, turn: Turn): boolean {
 }
 
 /** Makes the stop of a turn, or a step that leads up to it, wait for the hook `ready`. The stop's question names it. */
-export function readyBefore(step: Step, turn: Turn, change: ChangeScope): Step {
+export function withReadyHookBefore(step: Step, turn: Turn, change: ChangeScope): Step {
   const [ids, action] = [hostsWithReady(change), commandOf(step)];
   if (ids.length === 0 || action === undefined) return step;
   const check = passesIf(
@@ -41,7 +41,7 @@ export function readyBefore(step: Step, turn: Turn, change: ChangeScope): Step {
 }
 
 /** Makes the step that proves a turn wait for the hook `ready`. */
-export function readyAfter(step: Step, turn: Turn, change: ChangeScope): Step {
+export function withReadyHookAfter(step: Step, turn: Turn, change: ChangeScope): Step {
   const ids = hostsWithReady(change);
   return ids.length === 0 ? step : alsoChecking(step, [hostsAreReady(ids, occasionOf(turn, change))]);
 }

@@ -69,6 +69,6 @@ export const primePeer = defineProcedure({
   scope: 'member',
   key: { name: 'P' },
   worksOnAnyPlatform: true,
-  testsNoTraffic: true,
+  skipsTurnSafeguards: true,
   build: buildChecklist,
 });

@@ -9,7 +9,7 @@ import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { hostAddresses, preCheck, relyingOn } from '../steps/step.ts';
+import { hostAddresses, preCheck, withRequiredHosts } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { mapTurn } from '../steps/turn.ts';
 import { replaceParams } from './params/peer-name.ts';
@@ -60,7 +60,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       ...join.start(saved, {
         saveState: (context) => captureConnectTargets(context, oldHost, hostAddresses(remaining)),
       }),
-      mapTurn(leave.turn(saved), (step) => relyingOn([oldHost, ...hostAddresses(newHosts)], step)),
+      mapTurn(leave.turn(saved), (step) => withRequiredHosts([oldHost, ...hostAddresses(newHosts)], step)),
       ...unlistSteps(afterJoin, saved),
       ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), [retireEnvironmentFileStep(plan)]),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),

@@ -16,7 +16,6 @@ import {
   warnOfAbsentPeers,
 } from '../checks/membership/peers.ts';
 import {
-  allowingStop,
   dataIsStale,
   inNoOtherCluster,
   noAddressesOrphaned,
@@ -25,6 +24,7 @@ import {
   othersAreMajority,
   othersConnected,
   type ResetTarget,
+  withStopAllowed,
 } from '../checks/membership/reset.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
@@ -100,7 +100,7 @@ function resetPreCheck(target: HostConfig, resetTarget: ResetTarget): Step {
   return preCheck({
     why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
     preconditions: [
-      ...mayDeleteData(resetTarget).map((check) => allowingStop(resetTarget, check, 'warn')),
+      ...mayDeleteData(resetTarget).map((check) => withStopAllowed(resetTarget, check, 'warn')),
       ...warnOfAbsentPeers(others, () => 'This change leaves it alone.'),
       ...canRunAsRoot(id),
       onlyInPlan(dockerRuns(id)),
@@ -166,7 +166,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     why: 'It hands out no more addresses then. The other peers keep running.',
     preconditions: [
       ...[...othersAreSound, noAddressesOrphaned(resetTarget)].map((check) =>
-        allowingStop(resetTarget, check, 'pass'),
+        withStopAllowed(resetTarget, check, 'pass'),
       ),
       managedBySystemd(id),
       ...(member ? [...willStillStart(id), startsWithSameRange(id)] : []),

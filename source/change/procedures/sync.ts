@@ -33,9 +33,9 @@ import {
   hostAddresses,
   perPeerFields,
   preCheck,
-  relyingOn,
   type Step,
   step,
+  withRequiredHosts,
 } from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
@@ -157,7 +157,7 @@ const buildChecklist = (input: TargetedInput): Checklist => {
       const copies = copySteps(input, others);
       return [
         syncPreCheck(source, others, ids),
-        ...copies.map((copy) => relyingOn([from], guardReturnedPeer(copy, saved))),
+        ...copies.map((copy) => withRequiredHosts([from], guardReturnedPeer(copy, saved))),
         ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
         ...[source, ...others].flatMap((host) => updateTargetsSteps(host, saved)),

@@ -36,7 +36,7 @@ export function captureDependence(context: CheckContext, id: HostAddress): Saved
 }
 
 /** Makes the final check look on the `others` for the names that were in use on the peer `id`. */
-export function lookingForNames(
+export function withOrphanedNamesCheck(
   final: Step,
   saved: SavedState,
   id: HostAddress,

@@ -20,7 +20,7 @@ import { unitDisabled, warnIfNoUnit } from '../checks/service/service.ts';
 import { willReset } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { captureDependence, lookingForNames } from './aftermath.ts';
+import { captureDependence, withOrphanedNamesCheck } from './aftermath.ts';
 import { captureConnectTargets } from './peer-lists.ts';
 import { finalCheck, step, waitUpTo } from './step.ts';
 import type { Turn } from './turn.ts';
@@ -144,7 +144,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     }),
     /** Returns the final check, with these conditions. */
     finalStep: (saved: SavedState, preconditions: readonly Check[]) =>
-      lookingForNames(finalCheck({ preconditions }), saved, id, others),
+      withOrphanedNamesCheck(finalCheck({ preconditions }), saved, id, others),
     /** The checks that it is gone, and that the others own its addresses. */
     finalChecks,
   };

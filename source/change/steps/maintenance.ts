@@ -71,7 +71,7 @@ function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedSta
 }
 
 /** Lets a reboot prove a stop, since a quick person may reboot before the stop is verified. */
-function endingAtReboot(stop: Step, id: HostAddress): Step {
+function withRebootAsProof(stop: Step, id: HostAddress): Step {
   const action = commandOf(stop);
   if (action === undefined) return stop;
   return {
@@ -87,7 +87,7 @@ function endingAtReboot(stop: Step, id: HostAddress): Step {
 /** Puts the work on a host between its stop and its start. */
 export const maintenanceTurn = (stop: Step, work: Work, start: Step, saved: SavedState): Turn => ({
   // A change that demands a reboot may demand another in its rollback, which the first must not prove.
-  stop: work.mustReboot ? stop : endingAtReboot(stop, work.id),
+  stop: work.mustReboot ? stop : withRebootAsProof(stop, work.id),
   work: [workStep(work, start, saved)],
   start,
 });

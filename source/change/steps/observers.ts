@@ -24,7 +24,7 @@ export const describeLeftOutObservers = (
 ): readonly Message[] => (observers.length === 0 || mayCutOff(steps) ? [] : [leavesOut(observers)]);
 
 /** Adds a warning to a change that may cut the observers off. */
-export function warningOfObservers(
+export function withObserverWarning(
   stepsOf: Procedure['steps'],
   observers: readonly HostAddress[],
 ): Procedure['steps'] {

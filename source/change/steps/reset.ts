@@ -20,7 +20,7 @@ import { cannotUndo, undoByHand } from './undo.ts';
 // The steps that reset a peer: wipe weave's data on its host, then start weave so that it joins the others afresh.
 
 /** Returns the check with its warnings counted as a pass. Its failures still count. */
-const ignoringWarnings = (check: Check): Check => warningsAs('pass', check);
+const withoutWarnings = (check: Check): Check => warningsAs('pass', check);
 
 /**
  * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped
@@ -70,7 +70,7 @@ export const comesBackAfterWipe = (restart: Restart): readonly Check[] =>
     // `onlyInPlan` skips the check where only polled data is available.
     onlyInPlan(restartsWithSamePassword(restart.peer.address, restart.others)),
     ...willStillStart(restart.peer.address),
-  ].map(ignoringWarnings);
+  ].map(withoutWarnings);
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
 export const joinAfterWipeStep = (restart: Restart, overrides: StepFields<'preconditions'>): Step => {
@@ -83,7 +83,7 @@ export const joinAfterWipeStep = (restart: Restart, overrides: StepFields<'preco
       linkedWithAllPeers(id, others),
       // All must agree on who owns which addresses. `byTokens` compares only that, and ignores connection errors.
       sameRing(all, { byTokens: true }),
-      ignoringWarnings(peerNamesUnique(all)),
+      withoutWarnings(peerNamesUnique(all)),
     ],
     action: startWeaveFields(peer).action,
     undo: undoByHand(msg`systemctl disable --now ${unitName(peer.unit)} on ${hostRef(id)}.`),

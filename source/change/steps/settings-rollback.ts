@@ -83,7 +83,7 @@ export const captureForRollback = (context: CheckContext, ids: readonly HostAddr
  * Extends a restore step: if weave has started on its peer during the change, as by a reboot, the peer is saved as
  * restarted, because it may run with the new file.
  */
-const savingRestartedPeer = (restore: Step): Step => ({
+const withRestartedPeerSaved = (restore: Step): Step => ({
   ...restore,
   saveState: (context) => {
     const { on } = restore;
@@ -131,7 +131,7 @@ export const settingsRollbackSteps = (
       ? [{ stop: restart }]
       : mtuTurns(setMtuStep(present, oldMtu, { id: 'mtu-back', ...shared }), restart, present, oldMtu, saved);
   return [
-    ...restoreSettingsSteps(runId, members, shared).map(savingRestartedPeer),
+    ...restoreSettingsSteps(runId, members, shared).map(withRestartedPeerSaved),
     ...turns,
     finalCheck({
       preconditions: [

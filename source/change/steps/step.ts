@@ -266,7 +266,7 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
 });
 
 /** Returns the step with `more` added to what it saves just before its command is sent, or before its drain. */
-export function savingBefore(step: Step, more: NonNullable<Step['saveState']>, part?: 'drain'): Step {
+export function alsoSavingBefore(step: Step, more: NonNullable<Step['saveState']>, part?: 'drain'): Step {
   const action = commandOf(step);
   if (action === undefined) return step;
   const extend = <Sent extends Pick<CommandAction, 'saveBefore'>>(sent: Sent): Sent => ({
@@ -290,7 +290,7 @@ export const alsoReading = (step: Step, more: readonly HostRead[]): Step => ({
 });
 
 /** Returns the step as one that the change doesn't reach without these hosts. */
-export const relyingOn = (hosts: readonly HostAddress[], given: Step): Step => ({
+export const withRequiredHosts = (hosts: readonly HostAddress[], given: Step): Step => ({
   ...given,
   reliesOn: [...(given.reliesOn ?? []), ...hosts],
 });

@@ -1,8 +1,8 @@
-import { finalRestoreSteps, planningRestores, readingRestored } from '../applications/steps.ts';
-import { awaiting, surveying, watchedSite } from '../applications/watch.ts';
+import { finalRestoreSteps, withRestorePlan, withRestoreReads } from '../applications/steps.ts';
+import { watchedSite, withApplicationSurvey, withWaitForApplications } from '../applications/watch.ts';
 import { readsOn } from '../checks/check.ts';
-import { planningHooks } from '../hooks/plan.ts';
-import { readyAfter } from '../hooks/ready.ts';
+import { withHookPlan } from '../hooks/plan.ts';
+import { withReadyHookAfter } from '../hooks/ready.ts';
 import { plannedHosts } from '../hooks/state.ts';
 import { alsoChecking, alsoReading, FINAL_CHECK_ID, type Step } from '../steps/step.ts';
 import { type ChangeScope, type ChecklistItem, isRestart, isStep, wipedHosts } from '../steps/turn.ts';
@@ -10,24 +10,24 @@ import { withFinalTest } from './final-test.ts';
 import { stepsInLockstep, stepsOfTurn } from './order.ts';
 import { withBaselineTest } from './proof.ts';
 import type { Scope, TrafficScope } from './scope.ts';
-import { wayInChecks } from './way-in.ts';
+import { sshPathChecks } from './ssh-path.ts';
 
 // Makes the steps of a change from its checklist: the pre-check plans what the turns need, and the final check sums up.
 
 function preCheckOf(declared: Step, scope: Scope): Step {
-  let step = planningRestores(declared, scope);
-  step = planningHooks(step, scope, scope.traffic.joining);
-  step = alsoChecking(step, wayInChecks(scope));
-  return surveying(step, scope);
+  let step = withRestorePlan(declared, scope);
+  step = withHookPlan(step, scope, scope.traffic.joining);
+  step = alsoChecking(step, sshPathChecks(scope));
+  return withApplicationSurvey(step, scope);
 }
 
 function finalCheckOf(declared: Step, scope: Scope): Step {
   const { turns, saved, traffic, site } = scope;
-  let step = readingRestored(declared, scope);
+  let step = withRestoreReads(declared, scope);
   step = alsoReading(step, readsOn(plannedHosts(saved, 'after-start')));
   step = withFinalTest(step, traffic, wipedHosts(turns));
   const lastRestart = turns.findLast(isRestart);
-  return lastRestart ? readyAfter(awaiting(step, site), lastRestart, scope) : step;
+  return lastRestart ? withReadyHookAfter(withWaitForApplications(step, site), lastRestart, scope) : step;
 }
 
 function stepsOfItem(item: ChecklistItem, scope: Scope, later: readonly Step[]): readonly Step[] {

@@ -1,5 +1,5 @@
-import { guarding } from '../applications/watch.ts';
-import { readyBefore } from '../hooks/ready.ts';
+import { withReplicaGuard } from '../applications/watch.ts';
+import { withReadyHookBefore } from '../hooks/ready.ts';
 import { changeState } from '../saved-state.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import { type Turn, takesPeerOut } from '../steps/turn.ts';
@@ -14,15 +14,15 @@ function waitsForReady(turn: Turn, { saved, beside }: Scope): boolean {
 }
 
 /** Guards the stop of a turn, or the step that disables its unit. That one takes nothing away unless it drains the host. */
-export function guarded(step: Step, turn: Turn, scope: Scope): Step {
+export function withGuard(step: Step, turn: Turn, scope: Scope): Step {
   if (!takesPeerOut(turn)) return step;
   const takesAway = step.id === turn.stop?.id || commandOf(step)?.drain !== undefined;
-  const watched = takesAway ? guarding(step, scope.site) : step;
-  return waitsForReady(turn, scope) ? readyBefore(watched, turn, scope) : watched;
+  const watched = takesAway ? withReplicaGuard(step, scope.site) : step;
+  return waitsForReady(turn, scope) ? withReadyHookBefore(watched, turn, scope) : watched;
 }
 
 /** Makes the first edit wait for `ready`, too, so that no file is left ahead of the running weave. */
-export const guardedEdits = (turn: Turn, scope: Scope): readonly Step[] =>
+export const editsWithGuard = (turn: Turn, scope: Scope): readonly Step[] =>
   (turn.edits ?? []).map((edit, index) =>
-    index === 0 && waitsForReady(turn, scope) ? readyBefore(edit, turn, scope) : edit,
+    index === 0 && waitsForReady(turn, scope) ? withReadyHookBefore(edit, turn, scope) : edit,
   );

@@ -1,17 +1,21 @@
-import { awaitingContainers, containersStep, notingContainers } from '../applications/left-behind.ts';
-import { keepingForRestore, lateRestoreSteps, restoreAfter } from '../applications/steps.ts';
+import {
+  containersStep,
+  withContainersStepPlanned,
+  withWaitForContainers,
+} from '../applications/left-behind.ts';
+import { lateRestoreSteps, restoreAfter, withRestoreData } from '../applications/steps.ts';
 import { restoresUnits } from '../applications/stopped-units.ts';
-import { capturing } from '../applications/watch.ts';
+import { withApplicationBaseline } from '../applications/watch.ts';
 import { afterStartStep } from '../hooks/after-start.ts';
-import { drainedFirst, owingAfterStart } from '../hooks/before-stop.ts';
+import { withAfterStartDebt, withDrain } from '../hooks/before-stop.ts';
 import type { Step } from '../steps/step.ts';
 import type { Lockstep, Turn } from '../steps/turn.ts';
 import { confirmedWithStart, coveredByStop } from './confirmation.ts';
-import { guarded, guardedEdits } from './guard.ts';
+import { editsWithGuard, withGuard } from './guard.ts';
 import { asJob } from './job.ts';
 import { proofOf } from './proof.ts';
 import type { Scope } from './scope.ts';
-import { keepingWayIn } from './way-in.ts';
+import { withSshPathCheck } from './ssh-path.ts';
 
 // What happens to a host in its turn, in order. A part that a turn lacks or doesn't need is undefined.
 
@@ -19,26 +23,27 @@ function stagesOf(declared: Turn, scope: Scope): readonly (readonly Step[])[] {
   const turn = confirmedWithStart(declared, scope);
 
   // Guard, drain, guard again, stop. The guard is a precondition, which the engine checks on both sides of the drain.
-  const afterGuardAndDrain = (step: Step) => guarded(drainedFirst(step, turn, scope), turn, scope);
-  const edits = guardedEdits(turn, scope);
+  const afterGuardAndDrain = (step: Step) => withGuard(withDrain(step, turn, scope), turn, scope);
+  const edits = editsWithGuard(turn, scope);
   const disable = turn.disable && afterGuardAndDrain(turn.disable);
   let stop = turn.stop;
   if (stop) {
-    stop = keepingForRestore(stop, turn, scope);
-    stop = owingAfterStart(stop, turn, scope);
-    stop = keepingWayIn(stop, turn, scope);
-    stop = capturing(afterGuardAndDrain(stop), turn, scope.site);
+    stop = withRestoreData(stop, turn, scope);
+    stop = withAfterStartDebt(stop, turn, scope);
+    stop = withSshPathCheck(stop, turn, scope);
+    stop = withApplicationBaseline(afterGuardAndDrain(stop), turn, scope.site);
   }
 
   // Work: a new script, the deletion of weave's data, or a person's patches and reboot.
-  const work = turn.work?.map((step) => keepingWayIn(step, turn, scope)) ?? [];
+  const work = turn.work?.map((step) => withSshPathCheck(step, turn, scope)) ?? [];
 
   // Start, restore, containers, after-start.
-  const start = turn.start && notingContainers(owingAfterStart(turn.start, turn, scope), turn, scope);
+  const start =
+    turn.start && withContainersStepPlanned(withAfterStartDebt(turn.start, turn, scope), turn, scope);
   const restore = restoreAfter(turn, scope);
   const containers = containersStep(turn, scope);
   const afterUnits = afterStartStep(turn, scope, (id) => restoresUnits(scope.saved, id));
-  const afterStart = awaitingContainers(afterUnits, turn);
+  const afterStart = withWaitForContainers(afterUnits, turn);
 
   const covered = coveredByStop(turn, [restore, containers]);
   const stages = [

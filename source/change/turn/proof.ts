@@ -1,9 +1,9 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { awaiting } from '../applications/watch.ts';
+import { withWaitForApplications } from '../applications/watch.ts';
 import { captureBaseline, trafficAsBefore, warnOfTrafficFaults } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
-import { readyAfter } from '../hooks/ready.ts';
+import { withReadyHookAfter } from '../hooks/ready.ts';
 import { checkStep, commandOf, type Step } from '../steps/step.ts';
 import { isRestart, type Turn } from '../steps/turn.ts';
 import type { Scope, TrafficScope } from './scope.ts';
@@ -74,5 +74,5 @@ export function proofOf(turn: Turn, scope: Scope, later: readonly Step[]): Step 
   const { start } = turn;
   if (!start?.on) return undefined;
   const test = trafficTestStep(start.on, start, later, scope.traffic);
-  return isRestart(turn) ? readyAfter(awaiting(test, scope.site), turn, scope) : test;
+  return isRestart(turn) ? withReadyHookAfter(withWaitForApplications(test, scope.site), turn, scope) : test;
 }

@@ -246,7 +246,7 @@ export const noAddressesOrphaned = (target: ResetTarget): Check =>
  * Returns a check of the reset as one that doesn't keep the weave of a removed host running. To stop it can be undone,
  * and the step that deletes its data checks again.
  */
-export const allowingStop = (
+export const withStopAllowed = (
   { id, member }: ResetTarget,
   original: Check,
   level: 'warn' | 'pass',

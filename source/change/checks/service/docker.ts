@@ -20,7 +20,7 @@ export function dockerOutageIssue(
 }
 
 /** Extends a check that rests on Docker's answers: while Docker can't be used on a host, it says that instead. */
-export const needingDocker =
+export const withDockerCheck =
   <Rest extends readonly unknown[]>(makeCheck: (ids: readonly HostAddress[], ...rest: Rest) => Check) =>
   (ids: readonly HostAddress[], ...rest: Rest): Check => {
     const check = makeCheck(ids, ...rest);

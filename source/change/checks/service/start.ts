@@ -49,7 +49,7 @@ import {
 } from '../host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../merge-results.ts';
 import { block, type CheckIssue, inconclusive, warn, warnOfGap } from '../result.ts';
-import { needingDocker } from './docker.ts';
+import { withDockerCheck } from './docker.ts';
 import { endsAfterLaunch } from './service.ts';
 
 // Checks that predict whether weave will start on a host. An `Obstacle` is a reason why it would not, with a remedy.
@@ -111,7 +111,7 @@ export const IPTABLES_CHECK = ['iptables', 'Weave will use the iptables of its h
 /** The id and title that the checks of Docker before a first and a later start share. */
 const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
 
-const dockerFitsWeave = needingDocker(obstacleCheck(...DOCKER_FITS_CHECK, dockerObstacle));
+const dockerFitsWeave = withDockerCheck(obstacleCheck(...DOCKER_FITS_CHECK, dockerObstacle));
 const acceptsSettings = obstacleCheck(
   'settings-valid',
   'Weave takes its options and variables',
@@ -122,8 +122,10 @@ const usesHostIptables = obstacleCheck(
   (facts) => iptablesObstacle(facts) ?? versionGap(facts) ?? gapIn(facts, 'iptables'),
 );
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
-const imagesPresent = needingDocker(obstacleCheck('images', 'The images of weave are there', imageObstacle));
-const hasDiskSpace = needingDocker(
+const imagesPresent = withDockerCheck(
+  obstacleCheck('images', 'The images of weave are there', imageObstacle),
+);
+const hasDiskSpace = withDockerCheck(
   obstacleCheck(
     'disk',
     'Docker has free disk space',
@@ -260,7 +262,7 @@ export const willStartWithCopy = (
   copySource: CopySourceLookup,
   newerWeave?: Message,
 ): readonly Check[] => [
-  needingDocker(obstacleCheck(...DOCKER_FITS_CHECK, (facts) => releaseObstacle(facts, newerWeave)))(
+  withDockerCheck(obstacleCheck(...DOCKER_FITS_CHECK, (facts) => releaseObstacle(facts, newerWeave)))(
     ids,
     copySource,
   ),

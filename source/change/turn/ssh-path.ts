@@ -20,13 +20,13 @@ function checkFor(stopping: readonly Turn[], hosts: readonly HostConfig[]): Chec
 }
 
 /** Returns the check of the pre-check, which looks at all turns. */
-export function wayInChecks({ turns, hosts }: ChangeScope): readonly Check[] {
+export function sshPathChecks({ turns, hosts }: ChangeScope): readonly Check[] {
   const stopping = turns.filter(({ stop }) => stop);
   return stopping.length === 0 ? [] : [checkFor(stopping, hosts)];
 }
 
 /** Makes a step that takes weave down look at its own host again, because whoever resumes may come in another way. */
-export function keepingWayIn(step: Step, turn: Turn, { hosts }: ChangeScope): Step {
+export function withSshPathCheck(step: Step, turn: Turn, { hosts }: ChangeScope): Step {
   if (commandOf(step)?.weave === undefined || comesBackAlone(turn)) return step;
   const own = hosts.filter(({ address }) => stepHosts(step).includes(address));
   return alsoChecking(step, [checkFor([turn], own)]);
