@@ -80,8 +80,10 @@ import probeHexAwk from './scripts/probe/hex.awk' with { type: 'text' };
 import probeHooks from './scripts/probe/hooks.sh' with { type: 'text' };
 import probeImages from './scripts/probe/images.sh' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
+import probeKernel from './scripts/probe/kernel.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
+import probePorts from './scripts/probe/ports.sh' with { type: 'text' };
 import probeReady from './scripts/probe/ready.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
 import probeReuse from './scripts/probe/reuse.sh' with { type: 'text' };
@@ -197,6 +199,8 @@ const includes = {
   'probe/ready.sh': probeReady,
   'probe/images.sh': probeImages,
   'probe/inspect.sh': probeInspect,
+  'probe/kernel.sh': probeKernel,
+  'probe/ports.sh': probePorts,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
   'probe/reuse.sh': probeReuse,

@@ -67,6 +67,8 @@ exec 2>/dev/null </dev/null
 . ./probe/container.sh
 . ./probe/images.sh
 . ./probe/start.sh
+. ./probe/kernel.sh
+. ./probe/ports.sh
 . ./probe/network.sh
 . ./probe/bridge.sh
 . ./probe/trial.sh

@@ -79,7 +79,7 @@ it.each([
   for (const [name, text] of Object.entries({ 'sys/module/loop/refcnt': '0', ...files }))
     host.write(name, text);
   const script = `emit() { printf %s "$2"; }; read_first_line() { read -r line <"$1"; }
-    . source/remote/scripts/probe/start.sh; emit_openvswitch`;
+    . source/remote/scripts/probe/kernel.sh; emit_openvswitch`;
   const env = { root: host.folder, PATH: `${host.folder}/bin` };
   expect(spawnSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }).stdout).toBe(answer);
 });

@@ -29,39 +29,6 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
-# Prints the version of iptables. Some releases of weave write legacy rules, which don't override a DROP policy in
-# nf_tables. So with nf_tables, it also prints `needs-weave-rules`, unless the host forwards weave's packets anyway.
-emit_iptables() {
-  if would_load_nft "$root/proc" iptables; then emit iptables 'iptables (nf_tables)'; return; fi
-  version=$($timeout iptables -V)
-  emit iptables "$version"
-  case $version in *nf_tables*) ;; *) return ;; esac
-  # Without the table there is no policy, and an old iptables would create it.
-  case $version in *' v1.8.'[0-6]' '*) rules=$($sudo $timeout iptables-save) && ! contains "$rules" '*filter' && return ;; esac
-  case $($sudo $timeout iptables -S) in
-  *'-P FORWARD ACCEPT'* | *'-A DOCKER-USER -i weave -o weave -j ACCEPT'*) ;;
-  *) emit needs-weave-rules yes ;;
-  esac
-}
-
-# Prints whether the kernel has openvswitch, without loading it. It is silent where there is no telling.
-emit_openvswitch() {
-  [ -d "$root/sys/module" ] || return 0
-  if [ -d "$root/sys/module/openvswitch" ]; then emit openvswitch yes; return; fi
-  modules=$root/lib/modules/$(uname -r)
-  # A dry run follows the site's rules. One that turns a module off reads `install openvswitch /bin/false`.
-  if steps=$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v openvswitch); then
-    case $steps in *'install '*false* | *'install '*true*) answer=no ;; *) answer=yes ;; esac
-    if read_first_line "$root/proc/sys/kernel/modules_disabled" && [ "$line" = 1 ] && [ -n "$steps" ]; then answer=no; fi
-    emit openvswitch $answer
-  elif grep -qs /openvswitch.ko "$modules/modules.dep" "$modules/modules.builtin"; then emit openvswitch yes
-  else
-    # It may be built into a kernel that has no folder of modules.
-    grep -q ' ovs_dp_' "$root/proc/kallsyms"
-    case $? in 0) emit openvswitch yes ;; 1) emit openvswitch no ;; *) [ ! -d "$modules" ] || emit openvswitch no ;; esac
-  fi
-}
-
 # Prints the folders in which Docker keeps its data, one on each line.
 list_docker_folders() {
   info=$(ask_docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
@@ -176,25 +143,4 @@ emit_failure_log() {
   done
   unset IFS
   emit_error last-line "$last"
-}
-
-# Prints the ports and addresses on which programs wait for connections or datagrams, in hex.
-emit_ports_in_use() {
-  [ -r "$root/proc/net/tcp" ] || return
-  set --
-  for table in tcp tcp6 udp udp6; do
-    # Collect awk's arguments: before each file, an assignment of its protocol.
-    if [ -r "$root/proc/net/$table" ]; then set -- "$@" "protocol=${table%6}" "$root/proc/net/$table"; fi
-  done
-
-  # Field 2 is ADDRESS:PORT, and field 4 the state: 0A for a listening TCP socket, 07 for an unconnected UDP socket.
-  # Each socket is printed once, and at most 2000 of a table.
-  # Example: `00000000:1A7F` in the tcp table becomes `= port-in-use tcp 1A7F 00000000`.
-  awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
-    print "= port-in-use", protocol, end[2], end[1] }' "$@" || return
-  emit ports-known yes
-  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss shows `v6only:1` if not.
-  # Example: `tcp` in field 1 and `[::]:6783` in field 5 become `= single-stack 6783/tcp`.
-  [ ! -r "$root/proc/net/tcp6" ] || would_load "$root/proc" inet_diag tcp_diag udp_diag || $timeout ss -6lntue |
-    awk '/v6only:1/ && sub(/^.?::.?:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }'
 }
