@@ -26,6 +26,7 @@ import { commandOf, hostAddresses, requireHost, type Step, withRequiredHosts } f
 import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 import { stepsOfChecklist } from './turn/checklist.ts';
+import { assertWeaveOnlyInTurns } from './turn/placement.ts';
 import type { TrafficScope } from './turn/scope.ts';
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
@@ -155,6 +156,7 @@ function completeChecklist(
   const itemsOf = memoize((saved: SavedState) => {
     const { rollback } = checklist;
     const items = (rollback && isRollingBack({ saved }) ? rollback : checklist).steps(saved);
+    assertWeaveOnlyInTurns(items, spec);
     return items.map((item) => mapSteps(item, withReliance));
   });
   const turns = (saved: SavedState) => itemsOf(saved).flatMap(turnsOf);
@@ -171,7 +173,8 @@ function completeChecklist(
 
 /**
  * Builds a procedure from its declaration, for these members and this target.
- * Throws RangeError if the procedure needs a target or parameters that are missing or invalid.
+ * Throws RangeError if the procedure needs a target or parameters that are missing or invalid, or if it touches weave
+ * outside a turn.
  */
 export const buildProcedure = (
   spec: ProcedureSpec,
@@ -200,6 +203,8 @@ export const buildProcedure = (
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
   const leftOutObservers = spec.effect === 'restarts-all' ? observers : [];
   const completed = completeChecklist(spec, checklist, hosts, testedHosts, subjects, runId);
+  // Steps are built on demand. A misplaced one must fail here, and not halfway through a change.
+  completed.turns(initialState);
   const steps = withObserverWarning(completed.steps, leftOutObservers);
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */

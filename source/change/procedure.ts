@@ -163,8 +163,8 @@ type Declaration<Kind extends string, Params> = {
   /** Set if it needs no systemd unit, and so also works where Kubernetes or a Docker plugin starts weave. */
   readonly worksOnAnyPlatform?: true;
   /**
-   * Set if it tests no traffic, because it starts and stops nothing and also runs where nobody can accept a
-   * warning.
+   * Set if it gets no guard, hook, job, restore or traffic test, because it also runs where nobody can accept a
+   * warning. It must not stop, start or reset weave.
    */
   readonly skipsTurnSafeguards?: true;
   /** Set if it undoes an earlier change, and so also starts the units that have failed after that one. */

@@ -2,13 +2,14 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { isWeaveStopped, withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import { awaitsStop, findHook, runsHooks } from '../hooks/state.ts';
+import { awaitsStop, findHook, hostsToDrain, runsHooks } from '../hooks/state.ts';
 import { changeState, defineState, flagField, listField, type SavedState, saveEach } from '../saved-state.ts';
 import {
   alsoChecking,
   alsoReading,
   alsoSaving,
   alsoSavingBefore,
+  alsoSavingBeforeDrain,
   hostAddresses,
   type Step,
   startsWeave,
@@ -74,7 +75,7 @@ const asksAbout = (context: CheckContext, own: readonly HostAddress[], id: HostA
  * Makes the stop of a restart save the baselines. Its own hosts get theirs before a drain, which may stop applications,
  * and the others only after the second guard. A stop that finds weave stopped sends nothing, and so saves them at its end.
  */
-export function withApplicationBaseline(stop: Step, turn: Turn, { hosts, change }: Site): Step {
+export function withApplicationBaseline(stop: Step, turn: Turn, { hosts, saved, change }: Site): Step {
   if (!isRestart(turn)) return stop;
   const own = stepHosts(stop);
   const kind = finishesAlone(turn) ? 'job' : 'open';
@@ -89,7 +90,8 @@ export function withApplicationBaseline(stop: Step, turn: Turn, { hosts, change 
       ),
     );
   let step = alsoReading(stop, readsOn(own, 'applications'));
-  step = alsoSavingBefore(step, (context) => capture(context, own), 'drain');
+  if (hostsToDrain(turn, saved).length > 0)
+    step = alsoSavingBeforeDrain(step, (context) => capture(context, own));
   step = alsoSavingBefore(step, (context) => capture(context, [...new Set([...own, ...hosts])]));
   return alsoSaving(step, (context) =>
     capture(

@@ -7,7 +7,7 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import type { AwaitedApplication } from '../checks/result.ts';
 import { isWaived } from '../decisions.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
-import { type ChangeScope, type Turn, turnHosts } from '../steps/turn.ts';
+import { type ChangeScope, type Turn, takesPeerOut, turnHosts } from '../steps/turn.ts';
 
 // Which hooks a change runs. Its pre-check settles that, so that none runs which the plan has not named.
 
@@ -67,6 +67,9 @@ export const awaitedHook = (host: HostAddress, name: HookName, hasFailed: boolea
 /** Returns the planned hosts of a hook, except where a person has gone on without it. */
 export const activeHosts = (saved: SavedState, name: HookName): readonly HostAddress[] =>
   plannedHosts(saved, name).filter((id) => !isWaived(saved, id, awaitedName(name)));
+
+export const hostsToDrain = (turn: Turn, saved: SavedState): readonly HostAddress[] =>
+  takesPeerOut(turn) ? activeHosts(saved, 'before-stop').filter((id) => turnHosts(turn).includes(id)) : [];
 
 /** Whether this change has drained a host, and has yet to stop its weave. */
 export function awaitsStop(context: CheckContext, id: HostAddress, change: string): boolean {

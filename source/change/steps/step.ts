@@ -265,16 +265,26 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
 
-/** Returns the step with `more` added to what it saves just before its command is sent, or before its drain. */
-export function alsoSavingBefore(step: Step, more: NonNullable<Step['saveState']>, part?: 'drain'): Step {
+const withMoreSaved = <Sent extends Pick<CommandAction, 'saveBefore'>>(
+  sent: Sent,
+  more: NonNullable<Step['saveState']>,
+): Sent => ({
+  ...sent,
+  saveBefore: (context: CheckContext) => ({ ...sent.saveBefore?.(context), ...more(context) }),
+});
+
+/** Returns the step with `more` added to what it saves just before its command is sent. */
+export function alsoSavingBefore(step: Step, more: NonNullable<Step['saveState']>): Step {
   const action = commandOf(step);
-  if (action === undefined) return step;
-  const extend = <Sent extends Pick<CommandAction, 'saveBefore'>>(sent: Sent): Sent => ({
-    ...sent,
-    saveBefore: (context: CheckContext) => ({ ...sent.saveBefore?.(context), ...more(context) }),
-  });
-  if (part === undefined) return { ...step, action: extend(action) };
-  return action.drain ? { ...step, action: { ...action, drain: extend(action.drain) } } : step;
+  return action ? { ...step, action: withMoreSaved(action, more) } : step;
+}
+
+/** The same for its drain. Throws a RangeError if that is not attached yet, since nothing would be saved. */
+export function alsoSavingBeforeDrain(step: Step, more: NonNullable<Step['saveState']>): Step {
+  const action = commandOf(step);
+  if (action?.drain === undefined)
+    throw new RangeError(`The step ${step.id} has no drain yet. Call withDrain first.`);
+  return { ...step, action: { ...action, drain: withMoreSaved(action.drain, more) } };
 }
 
 /** Returns the step with more preconditions. */

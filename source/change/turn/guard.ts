@@ -1,7 +1,8 @@
 import { withReplicaGuard } from '../applications/watch.ts';
 import { withReadyHookBefore } from '../hooks/ready.ts';
+import { hostsToDrain } from '../hooks/state.ts';
 import { changeState } from '../saved-state.ts';
-import { commandOf, type Step } from '../steps/step.ts';
+import type { Step } from '../steps/step.ts';
 import { type Turn, takesPeerOut } from '../steps/turn.ts';
 import type { Scope } from './scope.ts';
 
@@ -16,7 +17,7 @@ function waitsForReady(turn: Turn, { saved, beside }: Scope): boolean {
 /** Guards the stop of a turn, or the step that disables its unit. That one takes nothing away unless it drains the host. */
 export function withGuard(step: Step, turn: Turn, scope: Scope): Step {
   if (!takesPeerOut(turn)) return step;
-  const takesAway = step.id === turn.stop?.id || commandOf(step)?.drain !== undefined;
+  const takesAway = step.id === turn.stop?.id || hostsToDrain(turn, scope.saved).length > 0;
   const watched = takesAway ? withReplicaGuard(step, scope.site) : step;
   return waitsForReady(turn, scope) ? withReadyHookBefore(watched, turn, scope) : watched;
 }
