@@ -141,6 +141,7 @@ export const hostState = defineState({
   wasStopped: flagField('stopped'),
   bootId: textField('boot'),
   userspace: textField('userspace'),
+  sysinit: textField('sysinit'),
   /** Its connection targets that name the peer that is removed. */
   targetsToForget: listField('targets'),
 });

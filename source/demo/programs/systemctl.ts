@@ -56,14 +56,18 @@ const KERNEL_TIME = 2000;
  * Prints timestamps of systemd, in microseconds since the kernel started; 0 for what hasn't happened. The script that
  * asks for them reads /proc/uptime next, so that file is updated here.
  */
-const showTimes = ({ host, world, files, system }: Machine, propertyNames: readonly string[]): Result => {
+const showTimes = (
+  { host, world, files, system }: Machine,
+  propertyNames: readonly string[],
+  isOfBoot: boolean,
+): Result => {
   const bootedAt = host.boots.at(-1) ?? 0;
   const sinceKernel = (at: number) => world.wallAt(at) - world.wallAt(bootedAt) + KERNEL_TIME;
   const lastLogged = (pattern: RegExp) =>
     host.log.findLast(({ at, text }) => at >= bootedAt && pattern.test(text))?.at;
   const times: Readonly<Record<string, number | undefined>> = {
     UserspaceTimestampMonotonic: bootedAt,
-    ActiveEnterTimestampMonotonic: lastLogged(/^Started /),
+    ActiveEnterTimestampMonotonic: isOfBoot ? bootedAt : lastLogged(/^Started /),
     InactiveEnterTimestampMonotonic: lastLogged(/: (?:Deactivated|Failed with)/),
   };
   files.write(hostPaths.uptime, `${(sinceKernel(world.now) / 1000).toFixed(2)} 0.00\n`);
@@ -76,7 +80,8 @@ const showTimes = ({ host, world, files, system }: Machine, propertyNames: reado
 const show = (machine: Machine, args: readonly string[]): Result => {
   const propertyArgument = optionValue(args, '-p') ?? '';
   const propertyNames = propertyArgument.split(',');
-  if (/(Enter|Userspace)TimestampMonotonic$/.test(propertyArgument)) return showTimes(machine, propertyNames);
+  if (/(Enter|Userspace)TimestampMonotonic$/.test(propertyArgument))
+    return showTimes(machine, propertyNames, args.includes('sysinit.target'));
   const names = args.slice(1).filter((word) => !word.startsWith('-') && word !== propertyArgument);
   const showOne = (name: string) => {
     const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));

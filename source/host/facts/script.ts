@@ -86,20 +86,30 @@ export const failureLog = defineFact<true>({
   ifSilent: () => knownFact(true),
 });
 
-/** A word that changes at a soft reboot, which keeps the boot id. Null if systemd doesn't tell. */
-export const userspace = defineFact<string | null>({
+/** What a soft reboot changes, which keeps the boot id. A part is missing if systemd doesn't tell. */
+export type SoftRebootMarks = {
+  /** systemd's count of soft reboots and the time of its start, which change from version 256 on. */
+  readonly userspace?: string;
+  /** When sysinit.target was reached. */
+  readonly sysinit?: string;
+};
+
+const joinNumbers = (lines: readonly string[]): string | undefined =>
+  lines
+    .toSorted()
+    .map((line) => line.replace(/\D/g, '').slice(0, 20))
+    .slice(0, 2)
+    .join('-') || undefined;
+
+export const userspace = defineFact<SoftRebootMarks>({
   subject: 'host',
   readWhen: 'change',
-  fields: { userspace: drop },
+  fields: { userspace: drop, sysinit: drop },
   example: [],
   read: (fields) =>
-    knownFact(
-      fields
-        .all('userspace')
-        .toSorted()
-        .map((line) => line.replace(/\D/g, '').slice(0, 20))
-        .slice(0, 2)
-        .join('-'),
-    ),
-  ifSilent: () => knownFact(null),
+    knownFact({
+      userspace: joinNumbers(fields.all('userspace')),
+      sysinit: joinNumbers(fields.all('sysinit')),
+    }),
+  ifSilent: () => knownFact({}),
 });

@@ -25,7 +25,7 @@ function openHost(beforeStop = '', afterStart = '') {
     'systemd-run': 'exit 1',
     curl: 'exit 0',
     systemctl:
-      'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *) echo ActiveState=active ;; esac',
+      'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *sysinit*) cat sysinit ;; *) echo ActiveState=active ;; esac',
   });
   onTestFinished(remove);
   const root = realpathSync(folder);
@@ -105,6 +105,18 @@ describe('a drain and its stop', () => {
   it('stops nothing without the drain', () => {
     const { run, stop, read } = openHost();
     expect([run(stop()).status, read('calls')]).toEqual([78, null]);
+  });
+
+  it.each([
+    ['without a reboot', 'true', 0],
+    ['after a soft reboot of systemd 255', 'echo ActiveEnterTimestampMonotonic=97 >sysinit', 78],
+    ['after a drain by version 0.9.0', `note=$(cat drained); echo "\${note% 7}" >drained`, 0],
+  ])('the stop %s', async (_, meanwhile, status) => {
+    const { run, drain, stop, shell } = await openLockedHost();
+    shell('echo ActiveEnterTimestampMonotonic=7 >sysinit');
+    run(drain);
+    shell(meanwhile);
+    expect(run(stop()).status).toBe(status);
   });
 
   it('owes nothing once the host has left', async () => {

@@ -242,17 +242,16 @@ export const lockHeldOnAll = (ids: readonly HostAddress[]): Check =>
 export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {
   const { facts } = lookUpHost(context, id);
   if (!facts?.bootId.known) return {};
-  return hostState.write(
-    { bootId: facts.bootId.value, userspace: knownValue(facts.userspace) ?? undefined },
-    id,
-  );
+  return hostState.write({ bootId: facts.bootId.value, ...knownValue(facts.userspace) }, id);
 };
 
 /** Whether systemd has started all services again on the same kernel. Only the readings of a change tell. */
 function hasSoftRebooted(context: CheckContext, id: HostAddress): boolean {
-  const before = hostState.read(context.saved, id).userspace;
+  const before = hostState.read(context.saved, id);
   const now = knownValue(lookUpHost(context, id).facts?.userspace);
-  return Boolean(before && now && before !== now);
+  return (['userspace', 'sysinit'] as const).some(
+    (mark) => before[mark] && now?.[mark] && before[mark] !== now[mark],
+  );
 }
 
 /** Returns the newer of a host's two readings: the one for this change, and the one from polling. */

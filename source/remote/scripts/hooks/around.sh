@@ -12,8 +12,8 @@ fate=$1 name=$2 script=$3
 shift 3
 
 was_drained=
-case $(cat -- "$state/drained" 2>/dev/null) in "$waiting "*) was_drained=yes ;; esac
-if [ -n "$was_drained" ]; then
+if is_drained; then
+  was_drained=yes
   keep drained "$change stopped $(date +%s)" || keep drained ''
 else
   [ "$before_stop" = - ] || refuse 78 hook-undrained

@@ -19,9 +19,10 @@ output=$(run_hook before-stop "$seconds")
 result=$?
 printf '%s\n' "$output"
 [ $result = 0 ] || { put_back; exit 78; }
-keep drained "$waiting $$" || { put_back; refuse 78 job-unwritten "$state/drained"; }
+note="$waiting $$${sysinit:+ $sysinit}"
+keep drained "$note" || { put_back; refuse 78 job-unwritten "$state/drained"; }
 
-is_waiting() { IFS= read -r line <"$state/drained" && [ "$line" = "$waiting $$" ]; }
+is_waiting() { IFS= read -r line <"$state/drained" && [ "$line" = "$note" ]; }
 
 (
   exec </dev/null >/dev/null 2>&1 3>&-

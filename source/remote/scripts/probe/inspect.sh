@@ -103,10 +103,12 @@ emit_added() {
   esac
 }
 
-# Prints what a soft reboot changes. It keeps the boot id.
+# Prints what a soft reboot changes. It keeps the boot id. systemd 254 and 255 change only the time of sysinit.target.
 emit_userspace() {
   text=$($timeout systemctl show -p SoftRebootsCount,UserspaceTimestampMonotonic) || return 0
   if [ -n "$text" ]; then emit userspace "$text"; fi
+  text=$($timeout systemctl show sysinit.target -p ActiveEnterTimestampMonotonic)
+  case $text in ActiveEnterTimestampMonotonic=[1-9]*) emit sysinit "${text#*=}" ;; esac
 }
 
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that

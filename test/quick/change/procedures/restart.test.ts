@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
-import type { SavedState } from '../../../../source/change/saved-state.ts';
+import { hostState, type SavedState } from '../../../../source/change/saved-state.ts';
 import { UNREPORTED } from '../../../../source/host/facts/known.ts';
 import { readHostCommand } from '../../../../source/remote/read-host.ts';
 import { container as attached, containersOf, trafficTestOf } from '../../../support/cluster/containers.ts';
@@ -241,6 +241,32 @@ describe('a stopped peer', () => {
     ],
   ])('is awaited until its host has rebooted: %s', (_, expected, given, saved) => {
     expect(missing(one, 'work', stopped(given), saved)).toBe(expected);
+  });
+
+  it.each([
+    [
+      'nothing has changed',
+      { userspace: '0-5', sysinit: '7' },
+      { userspace: '0-5', sysinit: '7' },
+      'block rebooted',
+    ],
+    [
+      'systemd 255 has reached sysinit.target again',
+      { userspace: '5', sysinit: '7' },
+      { userspace: '5', sysinit: '90' },
+      '',
+    ],
+    [
+      'systemd 256 has counted one since version 0.9.0 looked',
+      { userspace: '0-5' },
+      { userspace: '1-80', sysinit: '90' },
+      '',
+    ],
+    ['version 0.9.0 has saved less', { userspace: '5' }, { userspace: '5', sysinit: '7' }, 'block rebooted'],
+    ["systemd doesn't answer", { userspace: '5', sysinit: '7' }, {}, 'block rebooted'],
+  ])('a soft reboot is judged if %s', (_, before, now, expected) => {
+    const saved = { ...boot, ...hostState.write(before, id) };
+    expect(missing(one, 'work', stopped(facts({ ...down, userspace: known(now) })), saved)).toBe(expected);
   });
 
   it('has rebooted as soon as polling sees it', () => {
