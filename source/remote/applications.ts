@@ -38,7 +38,10 @@ const SERVICE = [
   `{{if ${label('role')}}}${words(['service', 'role'])}{{end}}`,
 ].join('/');
 
-const POLICY = `{{if .HostConfig.AutoRemove}}rm{{else if or ${TASK_LABELS.map(label).join(' ')}}}task{{else}}{{or .HostConfig.RestartPolicy.Name "no"}}{{end}}`;
+const MAX_RETRIES =
+  '{{if eq .HostConfig.RestartPolicy.Name "on-failure"}}:{{.HostConfig.RestartPolicy.MaximumRetryCount}}{{end}}';
+
+const POLICY = `{{if .HostConfig.AutoRemove}}rm{{else if or ${TASK_LABELS.map(label).join(' ')}}}task{{else}}{{or .HostConfig.RestartPolicy.Name "no"}}${MAX_RETRIES}{{end}}`;
 
 /** What `scripts/probe/applications.sh` asks systemd and Docker, by the name of its variable. */
 export const APPLICATION_QUERIES = {

@@ -16,6 +16,7 @@ import {
 } from '../checks/network/containers.ts';
 import { applicationsOn, containerStatesOn, unitOn } from '../checks/running.ts';
 import { listApplications } from './list.ts';
+import { startsByReboot } from './started-by-reboot.ts';
 import { runningContainers, workloadOn } from './workload.ts';
 
 // Foresees which containers won't come back by themselves after a reboot of their host.
@@ -79,11 +80,14 @@ export function describeLeftByReboot(left: ReturnType<typeof leftByReboot>): Mes
 const lossByReboot: ContainerRisk = (context, hosts) =>
   describeLeftByReboot(leftByReboot(context, hosts).filter(({ isOffered }) => !isOffered));
 
-/** Warns of the containers that won't be back after a restart of weave on these hosts, or after their reboot. */
+/**
+ * Warns of the containers that won't be back after a restart of weave on these hosts, or after their reboot, and of the
+ * stopped ones that a reboot starts.
+ */
 export const warnOfContainersAtMaintenance = (ids: readonly HostAddress[]): Check =>
   containerCheck(
     ids,
     msg`Each container on ${listHosts(ids)} comes back by itself, or this change can bring it back`,
     (context, id) => !isWeaveStopped(context, id),
-    [lossByResettingUnit, lossByReboot],
+    [lossByResettingUnit, lossByReboot, startsByReboot],
   );

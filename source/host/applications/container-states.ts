@@ -23,6 +23,8 @@ export type EndedContainer = ContainerExit & { readonly name: string; readonly i
 type ContainerTraits = {
   readonly image: string;
   readonly hasRestartPolicy: boolean;
+  /** As `docker run --restart` takes it, such as `always` or `on-failure:3`. */
+  readonly restartPolicy: string;
   /** Set by `docker run --rm`. */
   readonly isAutoRemoved: boolean;
   /** Set for a task of Swarm, Amazon ECS or Nomad, which replace a container and never start it again. */
@@ -77,9 +79,11 @@ function parseTraits(line = ''): ContainerTraits {
   const [image = '', policy = 'no', times = '', labels = ''] = line.split(' ');
   const [interval, startPeriod, startInterval] = times.split(',').map((time) => Number(time) / 1e6);
   const checkInterval = interval || DEFAULT_CHECK_INTERVAL;
+  const hasRestartPolicy = !['no', 'rm', 'task'].includes(policy);
   return {
     image: clean(image, 200),
-    hasRestartPolicy: !['no', 'rm', 'task'].includes(policy),
+    hasRestartPolicy,
+    restartPolicy: hasRestartPolicy ? clean(policy, 30) : 'no',
     isAutoRemoved: policy === 'rm',
     isTask: policy === 'task',
     checkInterval,

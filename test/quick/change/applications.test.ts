@@ -232,6 +232,31 @@ describe('the plan', () => {
     );
   });
 
+  const stoppedUnit = (...properties: readonly string[]) =>
+    unit('old.service', STOPPED, 'UnitFileState=enabled;RunsContainers=yes', ...properties);
+  const old = (policy: string, status = 'exited 137', restarts = 0) =>
+    state('old', { policy, status, restarts });
+
+  it.each([
+    ['the policy always', old('always', 'exited 0'), 'docker update --restart no old'],
+    ['on-failure, after a stop by a signal', old('on-failure:0'), 'docker update --restart no old'],
+    ['on-failure, with retries left', old('on-failure:3', 'exited 1', 2), 'docker update --restart no old'],
+    ['on-failure, without retries left', old('on-failure:3', 'exited 1', 3), undefined],
+    ['on-failure, after a clean exit', old('on-failure:0', 'exited 0'), undefined],
+    ['unless-stopped', old('unless-stopped'), undefined],
+    ['no policy', old('no'), undefined],
+    ['no first start yet', old('always', 'created 0'), undefined],
+    ['an enabled unit', stoppedUnit(), 'systemctl disable old.service'],
+    ['a disabled unit', stoppedUnit('UnitFileState=disabled'), undefined],
+    ['a unit that is a job', stoppedUnit('Type=oneshot'), undefined],
+  ])('tells whether a reboot starts what is stopped, and has %s', (_, line, remedy) => {
+    const remedyIn = (change: typeof maintain) =>
+      /A reboot of h2.* starts .*run there:\s+(.*)/.exec(
+        planPage(change, contextAt(0, [weave(), line])).join('\n'),
+      )?.[1];
+    expect([remedyIn(maintain), remedyIn(restart)]).toEqual([remedy, undefined]);
+  });
+
   it("offers that also for a container off the weave network, but not for a scheduler's task", () => {
     const lines = [
       weave(),
