@@ -84,6 +84,7 @@ import probeKernel from './scripts/probe/kernel.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
 import probePorts from './scripts/probe/ports.sh' with { type: 'text' };
+import probeReadOnlyAwk from './scripts/probe/read-only.awk' with { type: 'text' };
 import probeReady from './scripts/probe/ready.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
 import probeReuse from './scripts/probe/reuse.sh' with { type: 'text' };
@@ -202,6 +203,7 @@ const includes = {
   'probe/kernel.sh': probeKernel,
   'probe/ports.sh': probePorts,
   'probe/network.sh': probeNetwork,
+  'probe/read-only.awk': probeReadOnlyAwk,
   'probe/redact.awk': probeRedactAwk,
   'probe/reuse.sh': probeReuse,
   'probe/rules.sh': probeRules,

@@ -1,5 +1,6 @@
 import { endSentence, listNames } from '../../base/text/formatting.ts';
-import { msg } from '../../base/text/message.ts';
+import { msg, shellRef } from '../../base/text/message.ts';
+import type { Shortage } from '../facts/disk.ts';
 import { gapIn } from '../facts/fact-gaps.ts';
 import { knownValue } from '../facts/known.ts';
 import type { HostFacts } from '../host-facts.ts';
@@ -7,26 +8,32 @@ import { fatalObstacle, type Obstacle, type ObstacleResult, possibleObstacle } f
 
 // Every command of the weave script is a container. So a host on which none can start can't start, stop or reset weave.
 
-/** Returns an obstacle if a file system that each new container needs is full. */
+/** A read-only disk comes first, since nothing can be deleted from it. */
+const DISK_FAULTS = [
+  {
+    of: 'writes',
+    state: 'is read-only',
+    remedy: msg`The kernel does that after an error of the disk, which ${shellRef('journalctl -k -p err')} shows. Repair the file system, or mount it writable, and then restart Docker.`,
+  },
+  { of: 'space', state: 'is full', remedy: 'Free some space there first.' },
+  { of: 'inodes', state: 'has no free inodes', remedy: 'Delete files there first. df -i shows the inodes.' },
+] as const;
+
+const foldersShortOf = (facts: HostFacts, resource: Shortage['of']): readonly string[] => [
+  ...new Set(knownValue(facts.shortages)?.flatMap(({ of, folder }) => (of === resource ? folder : []))),
+];
+
+/** Returns an obstacle if a file system that each new container needs is full or read-only. */
 export function roomObstacle(facts: HostFacts): Obstacle | null {
-  const shortages = knownValue(facts.shortages)?.filter(({ of }) => of !== 'user-space') ?? [];
-  const of = shortages[0]?.of;
-  if (of === undefined) return null;
-  const folders = listNames([
-    ...new Set(shortages.filter((one) => one.of === of).map(({ folder }) => folder)),
-  ]);
-  return of === 'space'
-    ? fatalObstacle((on) => msg`The disk of ${folders} on ${on} is full.`, 'Free some space there first.')
-    : fatalObstacle(
-        (on) => msg`The disk of ${folders} on ${on} has no free inodes.`,
-        'Delete files there first. df -i shows the inodes.',
-      );
+  const fault = DISK_FAULTS.find(({ of }) => foldersShortOf(facts, of).length > 0);
+  if (fault === undefined) return null;
+  const folders = listNames(foldersShortOf(facts, fault.of));
+  return fatalObstacle((on) => msg`The disk of ${folders} on ${on} ${fault.state}.`, fault.remedy);
 }
 
 /** Returns a possible obstacle if only root can still write to such a file system. A trial shows whether that is enough. */
 export function reserveObstacle(facts: HostFacts): Obstacle | null {
-  const folders =
-    knownValue(facts.shortages)?.flatMap(({ of, folder }) => (of === 'user-space' ? folder : [])) ?? [];
+  const folders = foldersShortOf(facts, 'user-space');
   if (folders.length === 0) return null;
   return possibleObstacle(
     (on) => msg`The disk of ${listNames(folders)} on ${on} is full, except for what it reserves for root.`,

@@ -670,6 +670,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
     { ...startFacts({ shortages: [{ of: 'space', folder: '/run' }] }) },
     {},
   ),
+  'no-new-containers: a read-only disk': files(
+    {},
+    { ...startFacts({ shortages: [{ of: 'writes', folder: '/var/lib/docker' }] }) },
+    {},
+  ),
   'no-new-containers: only root has room': files(
     {},
     { ...startFacts({ shortages: [{ of: 'user-space', folder: '/var/lib/docker' }] }) },

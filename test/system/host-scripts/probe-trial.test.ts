@@ -118,6 +118,47 @@ it.each([
   expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(expected.length > 0);
 });
 
+it.each<[string, readonly string[], readonly string[], boolean]>([
+  ["Docker's own disk", ['/ ext4 rw', '{}/data\\040disk ext4 ro,relatime'], ['/data disk/docker'], true],
+  ['the root disk', ['/ ext4 ro'], ['/run', '/data disk/docker', '/var/lib/containerd'], true],
+  [
+    'an ext4 that still calls itself rw',
+    ['{}/data\\040disk ext4 rw,emergency_ro'],
+    ['/data disk/docker'],
+    true,
+  ],
+  ["containerd's disk", ['/ ext4 rw', '{}/var xfs ro'], ['/var/lib/containerd'], true],
+  [
+    'the disk of the layers',
+    ['{}/data\\040disk/docker/overlay2 xfs ro'],
+    ['/data disk/docker/overlay2'],
+    true,
+  ],
+  ['a disk that a writable one hides', ['{}/var ext4 ro', '{}/var ext4 rw'], [], false],
+  ['a disk above the writable ones', ['/ ext4 ro', '{} ext4 rw'], [], true],
+  [
+    'one volume, or a disk with a similar name',
+    ['{}/data\\040disk/docker/volumes/a ext4 ro', '{}/data ext4 ro'],
+    [],
+    true,
+  ],
+  ["only the system's own", ['/ ext4 rw,errors=remount-ro', '{}/usr ext4 ro', '{}/a squashfs ro'], [], false],
+])('a poll sees what is read-only: %s', (_, mounts, expected, asksDocker) => {
+  const { shortages, folder, lines } = probe(
+    {
+      stat: 'echo 9000 4096 9000 9000',
+      df: 'echo a 900000 1 900000',
+      docker: docker("info) echo '{}/data disk/docker' ;;"),
+    },
+    {
+      'proc/mounts': mounts.map((mount) => `/dev/a ${mount} 0 0\n`).join(''),
+      'var/lib/containerd/meta.db': '',
+    },
+  );
+  expect(knownValue(shortages)).toEqual(expected.map((path) => ({ of: 'writes', folder: folder + path })));
+  expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(asksDocker);
+});
+
 it.each([
   ['root has its reserve', 'ef53', '1000000 950000 0', ['user-space', 'user-space']],
   ['root has filled ext4, too', 'ef53', '1000000 983616 0', ['space', 'space']],

@@ -383,6 +383,8 @@ esac`,
     expect(
       log('docker')
         .map((call) => call.split(' ')[0])
+        // That one depends on the mounts of this machine.
+        .filter((call) => call !== 'info')
         .sort(),
       // This host has no curl, so weave's own asks for the names and the addresses.
     ).toEqual(['exec', 'exec', 'inspect', 'ps', 'version', 'version']);

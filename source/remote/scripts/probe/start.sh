@@ -29,19 +29,17 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
-# Prints the folders in which Docker keeps its data, one on each line.
-list_docker_folders() {
+# Sets $data_root and $containerd_root to the folders of Docker and of containerd. The second is empty if there is none.
+find_docker_folders() {
   info=$(ask_docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
-  case $info in /*) echo "${info%%"$nl"*}" ;; *) echo /var/lib ;; esac
-  # With the containerd image store, images and containers are in containerd's folder. Volumes stay in Docker's.
-  case $info in *io.containerd.snapshotter*) ;; *) return ;; esac
+  case $info in /*) data_root=${info%%"$nl"*} ;; *) data_root=/var/lib ;; esac
 
   # Read the top-level setting `root` of containerd's config.
-  folder=$($sudo sed -n -E "/^ *\[/q; s/^ *root *= *[\"']([^\"']+).*/\1/p" "$root/etc/containerd/config.toml")
-  folder=$root${folder:-/var/lib/containerd}
-  path_exists "$folder"
+  containerd_root=$($sudo sed -n -E "/^ *\[/q; s/^ *root *= *[\"']([^\"']+).*/\1/p" "$root/etc/containerd/config.toml")
+  containerd_root=$root${containerd_root:-/var/lib/containerd}
+  path_exists "$containerd_root"
   # 1 means that the folder is certainly missing.
-  if [ $? != 1 ]; then echo "$folder"; fi
+  if [ $? = 1 ]; then containerd_root=; fi
 }
 
 is_on_ext() { [ "$($sudo $timeout stat -f -c %t "$1")" = ef53 ]; }
@@ -87,15 +85,38 @@ may_be_short() {
   return 1
 }
 
-# Prints which of the file systems that a new container needs are full. For a start, it also prints Docker's free space.
+read_only_awk=$(cat ./probe/read-only.awk)
+
+# Whether a file system that could hold Docker's data is read-only.
+has_read_only_mount() { [ -r "$root/proc/mounts" ] && [ -n "$(awk -v root="$root" "$read_only_awk" "$root/proc/mounts")" ]; }
+
+# emit_read_only FOLDER: prints the folder, or a part of it, if the kernel's list of mounts has it as read-only.
+emit_read_only() {
+  [ -n "$may_be_read_only" ] && [ -n "$1" ] || return 0
+  resolved=$($sudo $timeout readlink -f -- "$1") || resolved=$1
+  FOLDER=$1 RESOLVED=$resolved awk "$read_only_awk" "$root/proc/mounts"
+}
+
+# emit_docker_disk FOLDER: like emit_disk. For a start, it also prints the free space.
+emit_docker_disk() {
+  emit_disk "$1" $least_docker_kib
+  if [ -n "$will_start" ]; then emit disk "$free_kib $1"; fi
+}
+
+# Prints which of the file systems that a new container needs are full or read-only.
 emit_shortages() {
-  [ -n "$will_start" ] || may_be_short || return
+  may_be_read_only=
+  if has_read_only_mount; then may_be_read_only=yes; fi
+  [ -n "$will_start$may_be_read_only" ] || may_be_short || return
   emit_disk "$root/run" $least_run_kib
+  emit_read_only "$root/run"
   has docker && [ "$docker_gate" != closed ] || return
-  list_docker_folders | while IFS= read -r docker_folder; do
-    emit_disk "$docker_folder" $least_docker_kib
-    if [ -n "$will_start" ]; then emit disk "$free_kib $docker_folder"; fi
-  done
+  find_docker_folders
+  emit_docker_disk "$data_root"
+  emit_read_only "$data_root"
+  # containerd notes each container in its folder. With its image store, the images and their layers are there, too.
+  emit_read_only "$containerd_root"
+  if [ -n "$containerd_root" ] && contains "$info" io.containerd.snapshotter; then emit_docker_disk "$containerd_root"; fi
 }
 
 # Prints why weave failed, from the unit's journal and the container's log:
