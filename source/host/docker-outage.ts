@@ -39,6 +39,13 @@ function describeOutage(
             : 'Unless somebody stopped it on purpose, start Docker first, and weave afterwards.',
         commands: [start],
       };
+    case 'on-demand':
+      return {
+        state: 'has not run since the boot',
+        detail: 'It starts on demand, and the console starts nothing in order to look at a host.',
+        advice: 'Start Docker first.',
+        commands: [start],
+      };
     case 'stopping':
       return {
         state: 'is stopping',
@@ -109,4 +116,4 @@ export const isDockerIn = (facts: HostFacts | null, ...kinds: readonly DockerSta
 
 /** Whether Docker doesn't run, and is not about to. */
 export const isDockerDown = (facts: HostFacts): boolean =>
-  isDockerIn(facts, 'down', 'stopped', 'refuses', 'masked', 'failed', 'lacks');
+  isDockerIn(facts, 'down', 'stopped', 'on-demand', 'refuses', 'masked', 'failed', 'lacks');

@@ -25,6 +25,7 @@ export const REASONS = {
     'docker-failed': "Docker's unit has failed, and journalctl -u docker says why",
     'docker-masked': "Docker's unit is masked",
     'docker-lacks': 'Docker lacks something that it requires',
+    'docker-on-demand': 'Docker starts on demand, and has not run since the boot',
     'docker-refuses': "Docker can't be reached",
     'docker-starting': 'Docker is starting',
     'docker-stopped': 'Docker is stopped',

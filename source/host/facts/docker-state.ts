@@ -8,6 +8,7 @@ const STATES = {
   // It fails, and systemd hasn't said why. Earlier releases also had this word for `stopped`.
   'docker-down': 'down',
   'docker-stopped': 'stopped',
+  'docker-on-demand': 'on-demand',
   'docker-stopping': 'stopping',
   'docker-starting': 'starting',
   'docker-hangs': 'hangs',

@@ -43,6 +43,7 @@ const CAUSES: Readonly<Record<ProbeReason, GapCause | 'denied'>> = {
   'docker-failed': 'denied',
   'docker-masked': 'denied',
   'docker-lacks': 'denied',
+  'docker-on-demand': 'denied',
   'docker-refuses': 'denied',
   'docker-spared': 'denied',
   'docker-starting': 'denied',

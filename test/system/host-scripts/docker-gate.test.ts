@@ -24,6 +24,8 @@ type Given = {
   readonly docker?: string;
   readonly dockerHost?: string;
   readonly schedstat?: string;
+  /** The variables of an ordinary account, whose sudo runs single programs without them. */
+  readonly account?: Readonly<Record<string, string>>;
 };
 
 function read(given: Given, options?: ProbeOptions) {
@@ -34,8 +36,10 @@ function read(given: Given, options?: ProbeOptions) {
       list-sockets*) echo '${socket}' ;;
       'show weave.service'*) echo LoadState=not-found ;;
     esac`,
-    // The client answers --version by itself.
-    docker: `[ $1 = --version ] || echo $1 >>{}/calls; ${given.docker ?? ANSWERS}`,
+    // The client answers these two by itself.
+    docker: `[ $1 != context ] || { echo "\${DOCKER_HOST:-unix:///run/\${DOCKER_CONTEXT:-docker}.sock}"; exit; }
+      [ $1 = --version ] || echo $1 >>{}/calls; ${given.docker ?? ANSWERS}`,
+    ...(given.account && { id: 'echo 1000', sudo: 'shift; exec env -i PATH="$PATH" "$@"' }),
   });
   onTestFinished(host.remove);
   host.write('proc/1/schedstat', given.schedstat ?? '');
@@ -43,8 +47,14 @@ function read(given: Given, options?: ProbeOptions) {
     environmentFile: host.write('weave.env', given.dockerHost ? `DOCKER_HOST=${given.dockerHost}\n` : ''),
     weave: host.write('weave', `SCRIPT_VERSION="2.8.1"\necho weave >>${host.folder}/calls\n`, 0o755),
     stateDir: join(host.folder, 'state'),
+    ...(given.account && { sudo: 'passwordless' }),
   });
-  const result = readHostFacts(host.run(readHostCommand(peer, 'salt', options)).stdout, peer.environmentFile);
+  const command = readHostCommand(peer, 'salt', options);
+  const exports = Object.entries(given.account ?? {}).map(([name, value]) => `export ${name}=${value}\n`);
+  const result = readHostFacts(
+    host.run({ ...command, script: exports.join('') + command.script }).stdout,
+    peer.environmentFile,
+  );
   if (result.kind !== 'facts') throw new Error(result.why);
   const log = join(host.folder, 'calls');
   const calls = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [];
@@ -58,8 +68,28 @@ const requires = (state: string) =>
 describe('a reading never calls a Docker that', () => {
   it.each<[string, Given, object]>([
     ['is stopped', { unit: STOPPED, systemctl: requires('active') }, { kind: 'stopped', needs: [] }],
+    [
+      'starts on demand, and has not run yet',
+      { unit: STOPPED, systemctl: '*InactiveExit*) echo InactiveExitTimestampMonotonic=0 ;;' },
+      { kind: 'on-demand' },
+    ],
+    [
+      'was stopped after it had run',
+      { unit: STOPPED, systemctl: '*InactiveExit*) echo InactiveExitTimestampMonotonic=7000 ;;' },
+      { kind: 'stopped' },
+    ],
     ['has failed', { unit: 'ActiveState=failed' }, { kind: 'failed' }],
     ['waits for its restart', { unit: 'ActiveState=activating SubState=auto-restart' }, { kind: 'failed' }],
+    [
+      'is stopped, while the account has a context of its own',
+      { unit: STOPPED, account: { DOCKER_CONTEXT: 'rootless' } },
+      { kind: 'stopped' },
+    ],
+    [
+      'is stopped, while the account has a DOCKER_HOST of its own',
+      { unit: STOPPED, account: { DOCKER_HOST: 'tcp://127.0.0.1:2375' } },
+      { kind: 'stopped' },
+    ],
     ['is masked', { unit: 'LoadState=masked ActiveState=inactive' }, { kind: 'masked' }],
     ['is starting', { unit: 'ActiveState=activating', socket: '' }, { kind: 'starting' }],
     ['waits for its turn to start', { unit: `${STOPPED} Job=7` }, { kind: 'starting' }],
@@ -107,6 +137,10 @@ describe('a reading calls a Docker that', () => {
     ['is masked, but still runs', { unit: 'LoadState=masked ActiveState=active' }],
     ["is the snap's", { unit: 'LoadState=not-found ActiveState=inactive', socket: '' }],
     ['was started by hand', { unit: STOPPED, socket: '' }],
+    [
+      'was started by hand after its socket had failed',
+      { unit: 'ActiveState=failed', systemctl: "'show docker.socket'*) echo ActiveState=failed ;;" },
+    ],
     ['is behind DOCKER_HOST', { unit: STOPPED, dockerHost: 'unix:///run/engine.sock' }],
   ])('%s', (_, given) => expect(read(given).state).toMatchObject({ value: { kind: 'runs' } }));
 });

@@ -46,6 +46,10 @@ find_docker_address() {
   if [ -z "$docker_address" ] && [ "${DOCKER_CONTEXT-}" != default ] && { [ -n "${DOCKER_CONTEXT-}" ] || [ -d ~/.docker/contexts/meta ]; }; then
     docker_address=$(${timeout-} docker context inspect -f '{{.Endpoints.docker.Host}}' 2>/dev/null </dev/null)
   fi
+  name_default_address
+}
+
+name_default_address() {
   case $docker_address in '' | unix:///run/docker.sock | unix:///var/run/docker.sock) docker_address=default ;; esac
 }
 
@@ -63,9 +67,11 @@ is_docker_address() {
 # Prints the service that systemd would start for a call. Fails if systemd doesn't say.
 find_activated_unit() {
   docker_sockets=$(ask_systemd list-sockets --no-legend --full) || return
-  printf '%s\n' "$docker_sockets" | while read -r listen _ service _; do
+  printf '%s\n' "$docker_sockets" | while read -r listen socket service _; do
     # Podman's docker command doesn't use that socket.
     is_docker_address "$listen" && [ "$service" != podman.service ] || continue
+    # A socket that has failed, as at Docker's start limit, is listed but doesn't listen.
+    [ "$(ask_systemd show "$socket" -p ActiveState)" != ActiveState=failed ] || continue
     # A daemon that is not this service may have bound the path anew. 00010000 marks a listening socket.
     case $(grep -cE " 00010000 .* (/var)?${listen#/var}\$" /proc/net/unix 2>/dev/null) in [2-9]) ;; *) echo "${service%,}" ;; esac
     break

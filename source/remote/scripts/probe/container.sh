@@ -22,6 +22,9 @@ use_unit_settings() {
     settings=$({ printf %s "$unit_text" | unit_variables; printf %s "$env_text"; } | weave_settings) ;;
   esac
 
+  # An account's rootless Docker is never the one of weave.
+  case ${DOCKER_HOST-} in unix:///run/user/*) unset DOCKER_HOST ;; esac
+
   # Pick out the container's name, and the variables that say how to reach Docker: DOCKER_HOST, DOCKER_CONTEXT,
   # DOCKER_CERT_PATH and DOCKER_TLS_VERIFY.
   docker_variables=
@@ -36,6 +39,7 @@ use_unit_settings() {
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
   # For example `env DOCKER_HOST=... docker`, or just `docker`.
   plain_docker="${docker_variables:+env}$docker_variables docker"
+  if [ -n "$sudo" ] && has docker; then find_docker_address_by_sudo; fi
 }
 
 # Prints the state of the container, or why there is none.

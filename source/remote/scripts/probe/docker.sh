@@ -1,6 +1,6 @@
 # Part of probe.sh: calls Docker through its gate (lib/docker.sh), and says why it doesn't answer.
 #
-# Uses common.sh, and $plain_docker (container.sh).
+# Uses common.sh, and $plain_docker and $docker_variables (container.sh).
 
 . ./lib/docker.sh
 . ./lib/idle-systemd.sh
@@ -10,6 +10,13 @@
 if [ -r /proc/self/fdinfo/0 ]; then exec 7</proc/uptime; fi
 mark_docker_hung() { read -r _ <&7; }
 is_docker_hung() { read -r _ position </proc/self/fdinfo/7 && [ "$position" != 0 ]; }
+
+# Like find_docker_address, for calls by sudo. They have root's variables and contexts, and not those of this account.
+find_docker_address_by_sudo() {
+  if contains "$docker_variables" DOCKER_HOST=; then docker_address=$DOCKER_HOST
+  else docker_address=$($sudo $timeout $plain_docker context inspect -f '{{.Endpoints.docker.Host}}'); fi
+  name_default_address
+}
 
 # Whether a call of Docker is harmless, and may get an answer. Only an open gate is asked again within one reading.
 can_ask_docker() { [ "$docker_gate" != closed ] && ! is_docker_hung && { [ "$docker_gate" = free ] || may_still_call_docker; }; }
@@ -69,6 +76,11 @@ was_start_refused() {
   contains "$($sudo $timeout journalctl -b -u "$docker_unit" -n 2 --no-pager -o cat)" 'Dependency failed'
 }
 
+# Whether Docker waits behind its socket for the first call since the boot.
+awaits_first_call() {
+  [ "$docker_gate" = closed ] && [ "$(ask_systemd show "$docker_unit" -p InactiveExitTimestampMonotonic)" = InactiveExitTimestampMonotonic=0 ]
+}
+
 # Looks for the unit of a daemon that systemd doesn't start on demand: the snap's, or the usual one at another address.
 find_docker_unit() {
   if [ "$docker_address" != default ]; then
@@ -101,6 +113,7 @@ emit_docker_outage() {
   failed) emit_unknown container docker-failed ;;
   stopped)
     if [ -n "$missing" ] || was_start_refused; then emit_unknown container docker-lacks
+    elif awaits_first_call; then emit_unknown container docker-on-demand
     else emit_unknown container docker-stopped; fi ;;
   *)
     docker_socket=/var/run/docker.sock
