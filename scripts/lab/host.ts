@@ -81,7 +81,7 @@ export class Host {
 
   /** Creates the disk, with these files in /etc. Returns the host's public key. */
   async createDisk(files: Readonly<Record<string, string>>): Promise<string> {
-    for (const folder of ['upper/etc/ssh', 'work', 'root', 'docker', 'containerd'])
+    for (const folder of ['upper/etc/ssh', 'upper/etc/ssl/certs', 'work', 'root', 'docker', 'containerd'])
       mkdirSync(`${this.disk}/${folder}`, { recursive: true });
     const identity = { hostname: `${this.name}\n`, 'machine-id': `${randomBytes(16).toString('hex')}\n` };
     for (const [name, text] of Object.entries({ ...identity, ...files }))

@@ -1,6 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { quote } from '../../source/remote/quote.ts';
 import { createKey, cutPower, Host, type HostSpec } from './host.ts';
+import { Internet, sites } from './internet.ts';
 import { addressOn, createSwitch, hasNamespace, type Network, removeNamespace } from './network.ts';
 import { attempt, onAll, run } from './processes.ts';
 import { labHome } from './releases.ts';
@@ -12,13 +13,16 @@ const hostsFile = (hosts: readonly HostSpec[], network: Network): string =>
     '',
   ].join('\n');
 
-/** Hosts on networks of their own, and a workstation from which SSH reaches them. Labs with different names share nothing. */
+const siteNames = Object.values(sites).map(({ address, names }) => `${address} ${names.join(' ')}\n`);
+
+/** Hosts on networks of their own, and a workstation from which SSH reaches them. Labs with different names don't see each other. */
 export class Lab {
   readonly name: string;
   readonly namespace: string;
   /** The home folder on the workstation. */
   readonly home: string;
   readonly disks: string;
+  readonly internet: Internet;
   readonly #folder: string;
 
   constructor(name: string) {
@@ -29,6 +33,7 @@ export class Lab {
     this.#folder = `${labHome}/labs/${name}`;
     this.home = `${this.#folder}/home`;
     this.disks = `${this.#folder}/disks`;
+    this.internet = new Internet(this.namespace, `${this.#folder}/internet`);
   }
 
   get isUp(): boolean {
@@ -39,11 +44,15 @@ export class Lab {
   async create(specs: readonly HostSpec[], sshConfig = ''): Promise<Host[]> {
     await this.destroy();
     await createSwitch(this.namespace);
+    const certificate = await this.internet.start();
     const userKey = await this.#createWorkstation(specs, sshConfig);
     return onAll(specs, async (spec) => {
       const host = new Host(this, spec);
-      const hosts = hostsFile(specs, spec.networks.at(-1) ?? 'login');
-      const hostKey = await host.createDisk({ hosts, 'ssh/authorized_keys': userKey });
+      const hostKey = await host.createDisk({
+        hosts: [hostsFile(specs, spec.networks.at(-1) ?? 'login'), ...siteNames].join(''),
+        'ssh/authorized_keys': userKey,
+        'ssl/certs/ca-certificates.crt': certificate,
+      });
       const names = [spec.name, ...spec.networks.map((network) => addressOn(network, spec.number))];
       appendFileSync(`${this.home}/.ssh/known_hosts`, `${names.join(',')} ${hostKey}`);
       return host;

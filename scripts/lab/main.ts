@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
-import { Command, Option } from 'commander';
+import { Argument, Command, Option } from 'commander';
+import { type RegistryState, registryStates } from './internet.ts';
 import { Lab } from './lab.ts';
 import { onAll } from './processes.ts';
 import { type System, systems, type Version, versions } from './releases.ts';
 import { checkRequirements } from './requirements.ts';
-import { prepareTemplate } from './template.ts';
+import { prepareTemplate, publishImages } from './template.ts';
 import {
   environmentFile,
   fileOf,
@@ -55,6 +56,7 @@ const up = async (options: UpOptions): Promise<void> => {
   if (lab.isUp)
     throw new Error(`The lab "${lab.name}" is up already. Take it down, or set LAB_NAME for another.`);
   await prepareTemplate(platform);
+  await publishImages(platform.version, platform);
   try {
     await startCluster(lab, options);
   } catch (error) {
@@ -63,10 +65,14 @@ const up = async (options: UpOptions): Promise<void> => {
   }
 };
 
-const runOnWorkstation = (command: readonly string[]): void => {
+const runningLab = (): Lab => {
   const lab = chosenLab();
   if (!lab.isUp) throw new Error(`The lab "${lab.name}" is not up. Start it: npm run lab -- up`);
-  const [file = '', ...args] = lab.onWorkstation(command);
+  return lab;
+};
+
+const runOnWorkstation = (command: readonly string[]): void => {
+  const [file = '', ...args] = runningLab().onWorkstation(command);
   process.exitCode = spawnSync(file, args, { stdio: 'inherit' }).status ?? 1;
 };
 
@@ -90,6 +96,11 @@ program
   .command('down')
   .description('stop all hosts, and delete their disks')
   .action(() => chosenLab().destroy());
+program
+  .command('registry')
+  .description('change how the registry answers the hosts')
+  .addArgument(new Argument('<state>').choices(registryStates))
+  .action((state: RegistryState) => runningLab().internet.setRegistry(state));
 program
   .command('ssh <host> [command...]')
   .description('log in to a host')

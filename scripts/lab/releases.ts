@@ -11,11 +11,14 @@ export const systems = {
 
 export type System = keyof typeof systems;
 
-/** The releases of weave, each with a system whose Docker it runs on, and whose backend of iptables its image uses. */
+/**
+ * The releases of weave, with their accounts on Docker Hub (`owner`) and GitHub (`maintainer`).
+ * Each has a system whose Docker it runs on, and whose backend of iptables its image uses.
+ */
 export const releases = {
-  '2.5.2': { owner: 'weaveworks', system: 'debian-11' },
-  '2.8.1': { owner: 'weaveworks', system: 'debian-12' },
-  '2.9.0': { owner: 'rajchaudhuri', system: 'debian-13' },
+  '2.5.2': { owner: 'weaveworks', maintainer: 'weaveworks', system: 'debian-11' },
+  '2.8.1': { owner: 'weaveworks', maintainer: 'weaveworks', system: 'debian-12' },
+  '2.9.0': { owner: 'rajchaudhuri', maintainer: 'rajch', system: 'debian-13' },
 } as const;
 
 export type Version = keyof typeof releases;
@@ -40,6 +43,9 @@ export const filesOf = (version: Version) => {
 
 /** The folder with the disks of all labs, and the templates that they share. */
 export const labHome = resolve(process.env.LAB_HOME ?? '/var/lib/weave-console-lab');
+
+/** The images that the registries of all labs serve. */
+export const registryStorage = `${labHome}/registry`;
 
 /** A release of weave, and the system of its hosts if that is not the usual one. */
 export type Platform = { readonly version: Version; readonly system?: System };

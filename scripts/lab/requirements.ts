@@ -8,8 +8,11 @@ const packages = {
   'systemd-nspawn': 'systemd-container',
   debootstrap: 'debootstrap',
   busybox: 'busybox',
+  curl: 'curl',
+  'docker-registry': 'docker-registry',
   ip: 'iproute2',
   nsenter: 'util-linux',
+  openssl: 'openssl',
   pgrep: 'procps',
   ssh: 'openssh-client',
 };

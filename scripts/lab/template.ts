@@ -1,8 +1,25 @@
-import { createReadStream, existsSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  createReadStream,
+  existsSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { isolatedScript, run } from './processes.ts';
-import { filesOf, imagesOf, type Platform, systemOf, systems, templateOf } from './releases.ts';
+import {
+  filesOf,
+  imagesOf,
+  type Platform,
+  registryStorage,
+  systemOf,
+  systems,
+  templateOf,
+  type Version,
+} from './releases.ts';
 
 const emptyFolder = (path: string): string => {
   rmSync(path, { recursive: true, force: true });
@@ -48,29 +65,40 @@ export const importPrograms = async (
     rm -r "$root"`);
 };
 
-/** Loads the images on one host, and keeps the parts of Docker's folder that hold them. */
-const unpackImages = async (platform: Platform, docker: string): Promise<void> => {
+/** Boots a single host in a lab of its own, and takes that down after the work. */
+const onTemporaryHost = async (name: string, platform: Platform, work: (host: Host) => Promise<void>) => {
   const { version, system } = platform;
-  rmSync(docker, { recursive: true, force: true });
-  const unfinished = emptyFolder(`${docker}.part`);
-  const lab = new Lab(`template-${systemOf(platform)}`);
+  const lab = new Lab(name);
   try {
     for (const host of await lab.create([
       { number: 1, name: 'template', version, system, networks: ['login'] },
     ])) {
       await host.boot();
-      await host.loadImages(version);
-      await host.run(`docker image inspect ${Object.values(imagesOf(version)).join(' ')} >/dev/null`);
-      await importWebImage(host);
-      await host.shutDown();
-      for (const part of ['image', 'overlay2'])
-        renameSync(`${host.disk}/docker/${part}`, `${unfinished}/${part}`);
+      await work(host);
     }
-    renameSync(unfinished, docker);
   } finally {
     await lab.destroy();
   }
 };
+
+/** Loads the images on one host, and keeps the parts of Docker's folder that hold them. */
+const unpackImages = async (platform: Platform, docker: string): Promise<void> => {
+  const { version } = platform;
+  rmSync(docker, { recursive: true, force: true });
+  const unfinished = emptyFolder(`${docker}.part`);
+  await onTemporaryHost(`template-${systemOf(platform)}`, platform, async (host) => {
+    await host.loadImages(version);
+    await host.run(`docker image inspect ${Object.values(imagesOf(version)).join(' ')} >/dev/null`);
+    await importWebImage(host);
+    await host.shutDown();
+    for (const part of ['image', 'overlay2'])
+      renameSync(`${host.disk}/docker/${part}`, `${unfinished}/${part}`);
+  });
+  renameSync(unfinished, docker);
+};
+
+const isNewerThanImages = (path: string, version: Version): boolean =>
+  existsSync(path) && statSync(path).ctimeMs > statSync(filesOf(version).images).ctimeMs;
 
 /** Makes those parts of a platform's template that are missing, or older than its images. */
 export const prepareTemplate = async (platform: Platform): Promise<void> => {
@@ -78,7 +106,16 @@ export const prepareTemplate = async (platform: Platform): Promise<void> => {
   if (!existsSync(root)) await installDebian(platform, root);
   if (!existsSync(`${root}/usr/bin/etcd`))
     throw new Error(`The template ${root} is too old: it has no etcd. Take all labs down, and delete it.`);
-  const isCurrent =
-    existsSync(docker) && statSync(docker).ctimeMs > statSync(filesOf(platform.version).images).ctimeMs;
-  if (!isCurrent) await unpackImages(platform, docker);
+  if (!isNewerThanImages(docker, platform.version)) await unpackImages(platform, docker);
+};
+
+/** Pushes the images of a release to the registry, unless it has them. The template of `platform` must be there. */
+export const publishImages = async (version: Version, platform: Platform): Promise<void> => {
+  const mark = `${registryStorage}/published-${version}`;
+  if (isNewerThanImages(mark, version)) return;
+  await onTemporaryHost(`publish-${version.replaceAll('.', '-')}`, platform, async (host) => {
+    await host.loadImages(version);
+    for (const image of Object.values(imagesOf(version))) await host.run(`docker push ${image}`);
+  });
+  writeFileSync(mark, '');
 };

@@ -6,6 +6,7 @@ import { cannotStart } from './incidents/cannot-start.ts';
 import { connectionLimit } from './incidents/connection-limit.ts';
 import { addOnDocker29, createOnDocker29 } from './incidents/docker-29.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
+import { downloadAndUpgrade, downloadOfFork } from './incidents/downloads.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
 import { etcdLateFailure, etcdRestart, etcdStopped, etcdUnhealthy } from './incidents/etcd-quorum.ts';
 import { failedStart } from './incidents/failed-start.ts';
@@ -58,6 +59,8 @@ const incidents = {
   'old-iptables': oldIptables,
   'add-on-docker-29': addOnDocker29,
   'create-on-docker-29': createOnDocker29,
+  'download-of-fork': downloadOfFork,
+  'download-and-upgrade': downloadAndUpgrade,
 };
 
 const chosen = chooseIncidents(Object.keys(incidents), manifest.version, process.env.INCIDENTS);

@@ -1,7 +1,7 @@
 import { onAll } from '../../../scripts/lab/processes.ts';
-import { imagesOf } from '../../../scripts/lab/releases.ts';
-import { environmentFile, fileOf, labVariables, scriptFile, unitFile } from '../../../scripts/lab/weave.ts';
+import { environmentFile, fileOf, labVariables, unitFile } from '../../../scripts/lab/weave.ts';
 import { runChange } from '../confirm-steps.ts';
+import { removeWeave } from '../images.ts';
 import { ask, expectMentions, type Incident } from '../incident.ts';
 import { makeChange } from '../make-change.ts';
 import { expectContainersTalk, expectNoFalseFinding } from '../statements.ts';
@@ -14,7 +14,7 @@ export const addOnDocker29: Incident = {
   play: async (site) => {
     const { newHost, layout, workload } = site;
     await imitateDocker29(newHost, layout.version);
-    await newHost.run(`rm ${scriptFile}; docker rmi ${Object.values(imagesOf(layout.version)).join(' ')}`);
+    await removeWeave(site, newHost);
     await makeChange(site, ['add', newHost.address], { adds: newHost });
     await workload.start(newHost, 'by-plugin', { by: 'plugin' });
     await expectContainersTalk(site);

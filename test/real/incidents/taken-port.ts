@@ -1,5 +1,5 @@
 import { waitUntil } from '../../../scripts/lab/processes.ts';
-import { imagesOf } from '../../../scripts/lab/releases.ts';
+import { webImage } from '../../../scripts/lab/template.ts';
 import { runChange } from '../confirm-steps.ts';
 import { ask, expectMentions, type Incident } from '../incident.ts';
 
@@ -10,9 +10,7 @@ export const takenPort: Incident = {
   play: async (site) => {
     const h2 = site.host(2);
     const listenAt = async (address: string) => {
-      await h2.run(
-        `docker run -d --name other --net host --entrypoint busybox ${imagesOf('2.8.1').router} httpd -f -p ${address}`,
-      );
+      await h2.run(`docker run -d --name other --net host ${webImage} busybox httpd -f -p ${address}`);
       await waitUntil('port 53 is open', async () => (await h2.run('ss -lnt')).includes(':53 '));
     };
     await h2.run('systemctl stop weave');

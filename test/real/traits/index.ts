@@ -8,12 +8,14 @@ import { docker } from './docker.ts';
 import { extras } from './extras.ts';
 import { fault, faultAtStep, faultDuring } from './fault.ts';
 import { firewall } from './firewall.ts';
+import { images } from './images.ts';
 import { list } from './list.ts';
 import { names } from './names.ts';
 import { networks } from './networks.ts';
 import { newHost } from './new-host.ts';
 import { password } from './password.ts';
 import { peers } from './peers.ts';
+import { registry } from './registry.ts';
 import { route } from './route.ts';
 import { startup } from './startup.ts';
 import { subnets } from './subnets.ts';
@@ -40,6 +42,8 @@ export const traits: Readonly<Record<string, Trait>> = {
   applications,
   subnets,
   extras,
+  images,
+  registry,
   change,
   fault,
   'fault-at-step': faultAtStep,
