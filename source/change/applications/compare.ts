@@ -194,8 +194,15 @@ function judgeContainer(before: ListedContainer, successor: Successor | undefine
     : judgeStopped(before, successor?.container, host);
 }
 
-/** Judges a unit or a container that no baseline has, as a service that should be at work now. */
-export function judgeNow(workload: Workload, one: RelatedUnit | SeenContainer): Verdict {
+/**
+ * Judges a unit or a container that no baseline has, as a service that should be at work now. With an `attachment`, it
+ * should be on the weave network, too.
+ */
+export function judgeNow(
+  workload: Workload,
+  one: RelatedUnit | SeenContainer,
+  attachment: ListedContainer['attachment'] = null,
+): Verdict {
   const { now } = workload;
   const fault = 'id' in one ? containerFault(one, now) : unitFault(one, now);
   if (fault) return { state: 'failed', says: fault };
@@ -211,18 +218,13 @@ export function judgeNow(workload: Workload, one: RelatedUnit | SeenContainer): 
   };
   const service = { mark: 'expected', role: 'service' } as const;
   if (!('id' in one)) return judgeUnit({ ...service, kind: 'unit', name: one.name }, host);
-  return judgeContainer(
-    {
-      ...one,
-      ...service,
-      kind: 'container',
-      hasCheck: hasHealthCheck(one),
-      attachment: null,
-      isReplica: true,
-    },
+  const verdict = judgeContainer(
+    { ...one, ...service, kind: 'container', hasCheck: hasHealthCheck(one), attachment, isReplica: true },
     { ...host, container: one },
     host,
   );
+  // No plan has announced this loss.
+  return verdict.state === 'lost' ? { ...verdict, state: 'failed' } : verdict;
 }
 
 /** What had failed before owes no health, but its loss by a reboot or a reset still counts. */

@@ -6,7 +6,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import type { NamedOnHost } from '../decisions.ts';
 import { hooksOn } from '../hooks/state.ts';
-import { type Application, isContainer, type Role, savedBaseline } from './baseline.ts';
+import { type Application, isContainer, type ListedContainer, type Role, savedBaseline } from './baseline.ts';
 import { compareOn, judgeNow, START_TIME } from './compare.ts';
 import { type Absence, isAbsence, unitFault, type Verdict } from './health.ts';
 import { LONG_RUN, listApplications, roleOfUnit } from './list.ts';
@@ -33,7 +33,9 @@ const sharesName = (a: Suspect, b: Suspect): boolean =>
   nameStem(a.name) === nameStem(b.name) || Boolean(a.aliases?.some((alias) => b.aliases?.includes(alias)));
 
 /** What runs on a host that is to stop, with the addresses that it is connected to. */
-export type AtStake = Suspect & NamedOnHost & { readonly role: Role; readonly remotes: readonly string[] };
+export type AtStake = Suspect &
+  NamedOnHost &
+  Partial<Pick<ListedContainer, 'attachment'>> & { readonly role: Role; readonly remotes: readonly string[] };
 
 /** Returns the applications of a host that is to stop. What its drain has stopped counts, since a "no" brings that back. */
 export function applicationsAtStake(context: CheckContext, host: HostAddress): readonly Application[] {
@@ -60,13 +62,15 @@ export function findAtStake(context: CheckContext, host: HostAddress): readonly 
 const withoutVersion = (image: string): string =>
   image.startsWith('sha256:') ? image : image.replace(/(?::[^/@]*)?(?:@.*)?$/, '');
 
+const sharesImage = (a: Suspect, { image }: Suspect): boolean =>
+  image !== undefined && withoutVersion(image) === withoutVersion(a.image ?? '');
+
 function findTie(suspect: Suspect, atStake: readonly AtStake[]): Tie | undefined {
   const addresses = suspect.link?.addresses.map((cidr) => cidr.replace(/\/.*/, '')) ?? [];
   const tests: Record<Tie['by'], (other: AtStake) => boolean> = {
     connection: ({ remotes }) => addresses.some((address) => remotes.includes(address)),
     name: (other) => sharesName(suspect, other),
-    image: ({ image }) =>
-      image !== undefined && withoutVersion(image) === withoutVersion(suspect.image ?? ''),
+    image: (other) => sharesImage(suspect, other),
   };
   return TIES.flatMap((by) => {
     const other = atStake.find(tests[by]);
@@ -121,16 +125,21 @@ function judgeUnits(workload: Workload, atStake: readonly AtStake[]): readonly J
   });
 }
 
+/** Returns how a likely replica at stake is attached to weave. The same image alone says too little about the network. */
+const attachmentOfTwin = (one: SeenContainer, atStake: readonly AtStake[]) =>
+  atStake.find((other) => other.attachment && sharesName(one, other) && sharesImage(one, other))?.attachment;
+
 function judgeContainers(workload: Workload, atStake: readonly AtStake[]): readonly Judged[] {
   const listed = new Map(listApplications(workload).map((one) => [one.name, one]));
+  const isDetached = (one: SeenContainer) => !one.link && attachmentOfTwin(one, atStake) !== undefined;
   return (workload.containers ?? []).flatMap((one) => {
     const role = listed.get(one.name)?.role;
     if (role === 'job' || (role === undefined && !isMissed(one, workload, atStake))) return [];
-    const verdict = judgeNow(workload, one);
+    const verdict = judgeNow(workload, one, attachmentOfTwin(one, atStake));
     if (role === undefined)
       return { ...one, verdict, since: ownerOf(workload, one)?.changedAt ?? one.createdAt ?? 0 };
     // On a busy host, some job is always starting.
-    const isReplica = role === 'service' && findTie(one, atStake) !== undefined;
+    const isReplica = (role === 'service' || isDetached(one)) && findTie(one, atStake) !== undefined;
     const since = one.health === 'starting' ? one.startedAt : workload.now;
     return verdict.state === 'failed' || isReplica ? { ...one, verdict, since } : [];
   });

@@ -128,6 +128,27 @@ describe('the plan of a stop on h2', () => {
     expect(results.map((one) => [one.level, needsNoAnswer(one)])).toEqual([['warn', asksNothing]]);
   });
 
+  it.each<[string, string, State, string]>([
+    ['a replica', 'store1', {}, 'warn: store1 on h1 runs without weave. It is named like store2 on h2.'],
+    [
+      'a replica that was restarted by hand',
+      'store1',
+      { policy: 'no', health: 'none', started: -60 },
+      'warn: store1 on h1 runs without weave.',
+    ],
+    [
+      'a replica that may yet be attached',
+      'store1',
+      { policy: 'no', health: 'none', started: 3 },
+      'warn: store1 on h1 has started, and is not on the weave network yet. The change stops no other peer',
+    ],
+    ['a container that shares only the image', 'backup', {}, ''],
+    ['one that shares only the name', 'store1', { image: 'nginx' }, ''],
+  ])('off the weave network, judges %s', (_, name, given, text) => {
+    const context = contextAt(5, [weave(), member(name, given)], 'h1', { attached: [] }, onH2);
+    expect(inPlan(context).slice(0, text.length || undefined)).toBe(text);
+  });
+
   it('warns of an active unit without the container that its replica has', () => {
     const running = shop('RunsContainers=yes');
     const keeping = [...running, state('web', { owner: 'shop.service' })];
