@@ -4,7 +4,7 @@
 # Files:     `after-start-owed` has $occasion, and then the output of a failed attempt. It is there until after-start
 #            has passed. Version 0.8.0 wrote only the id of the change into its first line.
 #            `NAME.log` has the last MiB of the output of a hook's last run.
-#            `drained` has `CHANGE waiting BOOT PID SYSINIT` after drain.sh, and `CHANGE stopped TIME` once the stop follows.
+#            `drained` is described in lib/hook-note.sh.
 
 state=$1 root=$2 occasion=$3 seconds=$4 outputs=$1
 shift 4

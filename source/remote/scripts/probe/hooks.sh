@@ -1,6 +1,7 @@
 # Part of probe.sh: lists the site's hooks, and what lib/hook-setup.sh has written down. It runs none.
 
 . ./lib/hook-files.sh
+. ./lib/hook-note.sh
 
 # Prints whether after-start is owed. Any account can tell, once lib/hook-setup.sh has opened the state folder.
 emit_debt() {
@@ -17,6 +18,18 @@ emit_debt() {
   hook_flaws after-start | while IFS= read -r flaw; do emit debt-flaw "$flaw"; done
 }
 
+# Prints the last drain, unless a reboot has ended it. Sets $draining_change if its stop is still to come.
+draining_change=
+emit_drain() {
+  read_first_line "$state_dir/drained" || return 0
+  case $line in *' waiting '*)
+    read_boot
+    is_drain_of_this_boot "$line" || return 0
+    draining_change=${line%% *}
+  esac
+  emit hook-drained "$line"
+}
+
 emit_hooks() {
   folder=$root/etc/weave-console/hooks
   if [ "$uid" != 0 ] && [ -z "$root" ]; then
@@ -25,7 +38,7 @@ emit_hooks() {
     [ $? = 1 ] || emit_unknown hook needs-root
     return
   fi
-  if read_first_line "$state_dir/drained"; then emit hook-drained "$line"; fi
+  emit_drain
   [ -e "$folder" ] || return 0
   names=$(ls -A -- "$folder/") || { emit_unknown hook unreadable "$folder"; return; }
   [ -z "$names" ] || emit hook-folder-entry "$(printf '%s\n' "$names" | head -n 100)"
