@@ -199,6 +199,18 @@ describe('in simulated time', () => {
     await eventually(() => expect(findings()).toEqual([]));
   });
 
+  it('drains no host whose after-start was deleted after the pre-check', async () => {
+    const { machine, calls, install } = await open();
+    const change = await start('restart-peer', h2, { maintenance: true });
+    await asked(change, 'stop');
+    machine('h2').files.remove(hookPath('after-start'));
+    await confirm(change, 'stop');
+    await untilShown(change, /after-start on h2 is missing, so nothing would undo before-stop/);
+    expect(calls('h2')).toBe('ready');
+    install('h2', 'after-start');
+    await asked(change, 'stop');
+  });
+
   it('a pause names the hook, in its advice and in the hand-over', async () => {
     const { site } = await open();
     const change = await start('restart-peer', h2, { maintenance: true });

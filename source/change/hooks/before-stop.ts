@@ -136,9 +136,9 @@ function withAfterStartAnnounced(stop: Step, id: HostAddress): Step {
   const action = commandOf(stop);
   if (action === undefined) return stop;
   const note = 'Once weave, its units and its names are back, after-start runs without another question.';
-  const shown = withShownCommands(action, id, ({ command: { does } }) => ({
-    does: does ? msg`${does} ${note}` : note,
-  }));
+  const shown = withShownCommands(action, id, ({ command: { does } }, context) =>
+    findHook(context, id, 'after-start') ? { does: does ? msg`${does} ${note}` : note } : {},
+  );
   const alsoConfirmed = (context: CheckContext) => confirmedHooks(context, id);
   return alsoSavingBefore({ ...stop, action: { ...shown, alsoConfirmed } }, (context) =>
     maintenanceState.write({ confirmed: [id, confirmedHooks(context, id).afterStart ?? ''] }),

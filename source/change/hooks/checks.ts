@@ -9,7 +9,7 @@ import { block, inconclusive, pass, withCommands } from '../checks/result.ts';
 import { debtAdvice } from './debt-advice.ts';
 import { describeFlaws } from './describe.ts';
 import { describeFailure } from './failure.ts';
-import { awaitedHook, awaitsStop, findHook, hooksOn, mayRunWeave } from './state.ts';
+import { awaitedHook, awaitsStop, findHook, hooksOn, mayRunWeave, plannedHosts } from './state.ts';
 
 /** Returns the result that blocks because a planned hook can't run; null if it can. */
 export function whyUnfit(context: CheckContext, id: HostAddress, name: HookName) {
@@ -28,11 +28,21 @@ export function whyUnfit(context: CheckContext, id: HostAddress, name: HookName)
   return hook.flaws.length === 0 ? null : withCommands(block(text), id, commands);
 }
 
-/** Checks that before-stop can still run on those of these hosts whose weave runs. */
+/** Without the file of after-start a host notes no debt, and would stay drained while all looks well. */
+function whyNoWayBack(context: CheckContext, id: HostAddress) {
+  const isPlanned = plannedHosts(context.saved, 'after-start').includes(id);
+  if (!isPlanned || findHook(context, id, 'after-start')) return null;
+  return block(
+    msg`The hook after-start on ${hostRef(id)} is missing, so nothing would undo before-stop. Install it again.`,
+  );
+}
+
+/** Checks that those of these hosts whose weave runs can still be drained, and put back. */
 export const canDrain = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'hook-before-stop', msg`The hook before-stop can run on ${listHosts(ids)}`, (context) =>
     checkFactsOfEach(context, ids, (_, id) => {
-      const issue = mayRunWeave(context, id) ? whyUnfit(context, id, 'before-stop') : null;
+      if (!mayRunWeave(context, id)) return null;
+      const issue = whyUnfit(context, id, 'before-stop') ?? whyNoWayBack(context, id);
       return issue && { ...issue, awaited: awaitedHook(id, 'before-stop', true) };
     }),
   );
