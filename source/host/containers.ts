@@ -315,3 +315,11 @@ export const hasOwnLink = ({ method }: Container): boolean => method !== 'sideca
  */
 export const survivesReset = (containers: HostContainers | undefined, id: string): boolean =>
   containers?.resetProofIds?.includes(id) ?? false;
+
+/** The template that makes `docker inspect` print `-v VOLUME:/weavedb IMAGE` for weave's running container. */
+const DATA_VOLUME =
+  '{{range .Mounts}}{{if eq .Destination "/weavedb"}}-v {{.Name}}:/weavedb{{end}}{{end}} {{.Config.Image}}';
+
+/** Returns the command that makes the data container of a `routerWithoutData` again, with the volume that it uses. */
+export const keepDataCommand = (router: string): string =>
+  `docker create --name ${router}db --label weavevolumes --entrypoint data-only $(docker inspect -f '${DATA_VOLUME}' --type container ${router})`;

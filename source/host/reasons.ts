@@ -16,6 +16,7 @@ export const REASONS = {
     'no-version': '%s has no SCRIPT_VERSION line, or this user may not read it',
     'no-tool': 'this host has no %s command',
     'no-image': 'Docker lacks the image of the weave script',
+    'no-owner': 'the weave script names no owner of its images',
     failed: '%s failed',
     misprints: "the host's iptables is too old to list weave's rules, and that of weave's container failed",
     'show-failed': 'systemctl show ended with exit code %s',

@@ -25,9 +25,13 @@ export const isImageName = (text: string): boolean => /^[A-Za-z0-9][\w.:/-]{0,20
 /** Returns an image name or its owner without `docker.io/`, which Red Hat's Docker puts in front. */
 export const shortImageName = (name: string): string => name.replace(/^docker\.io\//, '');
 
+/** The image of the container that only holds weave's data. All releases have this tag. */
+export const DATA_IMAGE = 'weavedb:latest';
+export const isDataImage = (name: string): boolean => name.endsWith(`/${DATA_IMAGE}`);
+
 /** Returns the names of the three Docker images of a version of weave. */
 export const imageNames = (owner: string, version: string): readonly string[] =>
-  [`weave:${version}`, `weaveexec:${version}`, 'weavedb:latest'].map((image) =>
+  [`weave:${version}`, `weaveexec:${version}`, DATA_IMAGE].map((image) =>
     shortImageName(`${owner}/${image}`),
   );
 

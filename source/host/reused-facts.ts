@@ -7,8 +7,6 @@ import { FIELD_LINE } from './probe-fields.ts';
 const PARTS: ReadonlyMap<string, readonly string[]> = new Map([
   // The stamp is the run of Docker's daemon.
   ['docker-version', ['docker', 'architecture']],
-  // The stamp is the names and ids of all images.
-  ['image-architectures', ['image-for']],
   // The stamp is the dates of apt's lists, its settings and the installed packages.
   ['docker-update', ['docker-update']],
   // The stamp is the ids of the containers.

@@ -94,6 +94,7 @@ import probeScrubAwk from './scripts/probe/scrub.awk' with { type: 'text' };
 import probeSocketsAwk from './scripts/probe/sockets.awk' with { type: 'text' };
 import probeSockets from './scripts/probe/sockets.sh' with { type: 'text' };
 import probeStart from './scripts/probe/start.sh' with { type: 'text' };
+import probeStartCommandsAwk from './scripts/probe/start-commands.awk' with { type: 'text' };
 import probeTrial from './scripts/probe/trial.sh' with { type: 'text' };
 import probeUnitAwk from './scripts/probe/unit.awk' with { type: 'text' };
 import probeUnit from './scripts/probe/unit.sh' with { type: 'text' };
@@ -210,6 +211,7 @@ const includes = {
   'probe/reuse.sh': probeReuse,
   'probe/rules.sh': probeRules,
   'probe/scrub.awk': probeScrubAwk,
+  'probe/start-commands.awk': probeStartCommandsAwk,
   'probe/start.sh': probeStart,
   'probe/trial.sh': probeTrial,
   'probe/unit-commands.awk': probeUnitCommandsAwk,

@@ -29,7 +29,12 @@ import { answeringPeerReports, checkRule } from '../checks/reports.ts';
 import { warn } from '../checks/result.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
-import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
+import {
+  bootFetchesNothing,
+  captureVersions,
+  trafficOutlastsReboot,
+  willStart,
+} from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -88,7 +93,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
         clocksInSync(all),
         ...restartWarnings(id, pauseForReboot),
-        ...(pauseForReboot ? [trafficOutlastsReboot([id])] : []),
+        ...(pauseForReboot ? [trafficOutlastsReboot([id]), bootFetchesNothing([id])] : []),
         pauseForReboot ? warnOfContainersAtMaintenance([id]) : warnOfContainersAtRestart([id]),
       ],
       expects: { hosts: others, answer: 'weave' },

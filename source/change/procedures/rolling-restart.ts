@@ -16,7 +16,12 @@ import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
-import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
+import {
+  bootFetchesNothing,
+  captureVersions,
+  trafficOutlastsReboot,
+  willStart,
+} from '../checks/service/start.ts';
 import { symptomId } from '../checks/symptoms.ts';
 import type { SavedState } from '../saved-state.ts';
 import {
@@ -93,7 +98,7 @@ export const rollingRestart = (
       warnOfClosedPorts(all, all),
       warnOfOnlyRelay(all),
       ...all.flatMap((id) => restartWarnings(id, pauseForReboot)),
-      ...(pauseForReboot ? [trafficOutlastsReboot(all)] : []),
+      ...(pauseForReboot ? [trafficOutlastsReboot(all), bootFetchesNothing(all)] : []),
       pauseForReboot ? warnOfContainersAtMaintenance(all) : warnOfContainersAtRestart(all),
       // One peer stands for all, since only one is stopped at a time.
       ...restarts.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),

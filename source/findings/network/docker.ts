@@ -2,7 +2,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { isIpv4Range } from '../../host/address.ts';
-import type { HostContainers } from '../../host/containers.ts';
+import { type HostContainers, keepDataCommand } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   excerpt,
@@ -52,13 +52,6 @@ const reportLostNetwork = (context: FindingContext, { id, containers }: Host, al
   });
 };
 
-/**
- * The template that makes `docker inspect` print `-v VOLUME:/weavedb IMAGE` for weave's running container.
- * With these arguments, `docker create` makes a container that holds on to the same data volume.
- */
-const DATA_VOLUME =
-  '{{range .Mounts}}{{if eq .Destination "/weavedb"}}-v {{.Name}}:/weavedb{{end}}{{end}} {{.Config.Image}}';
-
 /** Reports that the container that keeps weave's data is gone. It is named like the router's container, plus `db`. */
 const reportLostData = ({ id, containers }: Host) => {
   const router = containers.dockerFaults?.routerWithoutData;
@@ -71,9 +64,7 @@ const reportLostData = ({ id, containers }: Host) => {
     ...repairOn([id], {
       advice:
         'Prune with --filter label!=weavevolumes from now on. To keep the data, run there before weave stops:',
-      commands: [
-        `docker create --name ${router}db --label weavevolumes --entrypoint data-only $(docker inspect -f '${DATA_VOLUME}' --type container ${router})`,
-      ],
+      commands: [keepDataCommand(router)],
     }),
   });
 };

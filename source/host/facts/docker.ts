@@ -1,7 +1,7 @@
 import { clean } from '../../base/text/clean.ts';
 import { tryParseJson } from '../../base/text/json.ts';
 import { type ProbeFields, parseYesNo } from '../probe-fields.ts';
-import { allOf, drop, keep } from './disguise.ts';
+import { allOf, keep } from './disguise.ts';
 import { defineFact, readFact } from './fact.ts';
 import { type Known, knownFact, knownIfParsed, unknownFact } from './known.ts';
 
@@ -72,16 +72,6 @@ export const docker = defineFact<Docker | 'podman'>({
     return knownIfParsed(version && oldestApi ? { version: clean(version), oldestApi, newestApi } : null);
   },
   restsOn: container,
-});
-
-/** The images of weave on the host, without registry and owner. */
-export const images = defineFact<readonly string[]>({
-  subject: 'images',
-  readWhen: 'starts',
-  fields: allOf('images-known image', drop),
-  example: ['images-known yes', 'image weave:2.8.1', 'image weaveexec:2.8.1'],
-  read: (fields) =>
-    knownIfParsed(fields.first('images-known') ? fields.all('image').map((name) => clean(name, 300)) : null),
 });
 
 /** Whether an earlier weave has left its container and its data volume. A change always reads that. */

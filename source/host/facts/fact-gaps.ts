@@ -33,6 +33,7 @@ const CAUSES: Readonly<Record<ProbeReason, GapCause | 'denied'>> = {
   'no-tool': 'unsupported',
   'no-version': 'unsupported',
   'no-image': 'unsupported',
+  'no-owner': 'unsupported',
   'needs-root': 'rights',
   unreadable: 'denied',
   empty: 'denied',

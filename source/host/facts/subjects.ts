@@ -21,6 +21,7 @@ export const GAP_SUBJECTS = {
   lock: 'lock',
   // Only a change looks at these.
   images: 'images',
+  fetches: 'downloads of the unit',
   ports: 'free ports',
   trial: 'trial of the weave script',
   writes: 'trial write',

@@ -3,10 +3,11 @@ import { applications } from './applications.ts';
 import { clock } from './clock.ts';
 import { containerDetails, containerNames, containers } from './containers.ts';
 import { disk, protectedFiles, shortages } from './disk.ts';
-import { container, docker, images, leftovers } from './docker.ts';
+import { container, docker, leftovers } from './docker.ts';
 import { dockerState } from './docker-state.ts';
 import { type Fact, readFact } from './fact.ts';
 import { debt, hooks, ready } from './hooks.ts';
+import { fetches, images, launchImages } from './images.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, routes, sshPath } from './network.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
@@ -40,6 +41,8 @@ export const factTable = {
   running,
   restarting,
   images,
+  launchImages,
+  fetches,
   inUse,
   iptables,
   openvswitch,

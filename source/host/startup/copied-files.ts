@@ -6,11 +6,12 @@ import type { HostFacts } from '../host-facts.ts';
  */
 export const withCopiedFiles = (
   target: HostFacts,
-  { file, start, setup, unitFile }: HostFacts,
+  { file, start, setup, unitFile, fetches }: HostFacts,
 ): HostFacts => ({
   ...target,
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
   setup,
   unitFile,
+  fetches,
   start: { ...target.start, isRangeGiven: start.isRangeGiven },
 });

@@ -30,7 +30,9 @@ emit_upgrade() {
   $sudo test -x "$weave" || emit not-executable yes
   emit_script new "$weave.new"
   emit_script old "$weave.old"
-  emit setting "$settings"
+  # images.sh has looked at the launch already if the reading is for a start, too.
+  [ -n "$will_start" ] || { emit_fetches >/dev/null; read_launch_settings; }
+  emit setting "$settings${launch_owner:+${nl}DOCKERHUB_USER=$launch_owner}"
   # Report it if the unit launches another existing script than $weave.
   case $launcher in
   /*) if [ -e "$root$launcher" ] && [ ! "$root$launcher" -ef "$weave" ]; then emit other-script "$launcher"; fi ;;
@@ -42,14 +44,10 @@ emit_image_architectures() {
   # Keep weave's images, except those with the tag `<none>`.
   own_images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
   if [ -z "$own_images" ]; then emit image-for ''; return; fi
-  # An id is the checksum of its image. The answer also has the other names of an image, so all names count.
-  stamp_text "$images"
-  reuse image-architectures "$stamp" && return
   set --
   for word in $own_images; do case $word in */*) set -- "$@" "$word" ;; esac; done
   answer=$(ask_docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' "$@") || return
   emit image-for "$answer"
-  emit_stamp image-architectures "$stamp"
 }
 
 # Sets $stamp by the files from which apt takes its answer, or to nothing if the packages are elsewhere.

@@ -34,6 +34,8 @@ export type StartFacts = StartDetails & {
     | 'docker'
     | 'systemd'
     | 'images'
+    | 'launchImages'
+    | 'fetches'
     | 'disk'
     | 'trial'
     | 'iptables'
@@ -44,6 +46,8 @@ export const startFacts = ({
   docker = { version: '20.10.24', oldestApi: '1.12' },
   systemd = 252,
   images = ['2.8.1', '2.8.2', '2.9.0'].flatMap((tag) => [`weave:${tag}`, `weaveexec:${tag}`]),
+  launchImages = { owner: 'weaveworks', pinnedTag: null, hasDataImage: true },
+  fetches = [],
   disk = { folder: '/var/lib/docker', freeKib: 5_000_000 },
   trial = { kind: 'passed', hasAskedRouter: true },
   iptables = { backend: 'nft' },
@@ -53,6 +57,8 @@ export const startFacts = ({
   docker: knownUnlessNull(docker),
   systemd: knownUnlessNull(systemd),
   images: knownUnlessNull(images),
+  launchImages: knownUnlessNull(launchImages),
+  fetches: knownUnlessNull(fetches),
   disk: knownUnlessNull(disk),
   trial: knownUnlessNull(trial),
   iptables: knownUnlessNull(iptables),

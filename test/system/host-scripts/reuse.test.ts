@@ -43,7 +43,7 @@ function openHost() {
     case "$*" in
       version*Arch*) grep . {}/architecture ;;
       version*) answer version ;;
-      'image inspect'*) answer image ;;
+      'image inspect'*) cat {}/image ;;
       *HostConfig.Dns*) answer servers ;;
       images*) cat {}/images ;;
       ps*) cat {}/listing ;;
@@ -99,7 +99,7 @@ const NEW_CANDIDATE = { policy: '  Installed: 28.5.2\n  Candidate: 29.3.0' };
 describe('the reading under the lock', needs('Linux'), () => {
   it("has the plan's facts without asking again, if nothing has changed", async () => {
     const { read } = openHost();
-    expect(await read('plan')).toEqual({ asked: ['image', 'policy', 'servers', 'version'], seen: FIRST });
+    expect(await read('plan')).toEqual({ asked: ['policy', 'servers', 'version'], seen: FIRST });
     expect(await read('change')).toEqual({ asked: [], seen: FIRST });
   });
 
@@ -109,6 +109,13 @@ describe('the reading under the lock', needs('Linux'), () => {
     expect((await read('plan')).seen).toMatchObject({ docker: FIRST.docker, architecture: null });
     change({ architecture: FIRST.architecture });
     expect(await read('change')).toEqual({ asked: ['version'], seen: FIRST });
+  });
+
+  it("notices another architecture under the same id, which containerd's image store allows", async () => {
+    const { change, read } = openHost();
+    await read('plan');
+    change({ image: 'arm64 site/weave:2.9.0' });
+    expect((await read('change')).seen.image).toBe('arm64');
   });
 
   it.each<[string, Answers, string, object]>([
@@ -124,12 +131,6 @@ describe('the reading under the lock', needs('Linux'), () => {
       { ...NEW_DOCKER, 'var/run/docker.sock': '' },
       'version',
       { docker: '29.0.1' },
-    ],
-    [
-      'another image with the same name',
-      { images: 'site/weave:2.9.0 bbbbbbbbbbbb', image: 'arm64 site/weave:2.9.0' },
-      'image',
-      { image: 'arm64' },
     ],
     [
       'a container that was created anew',
@@ -163,14 +164,11 @@ describe('the reading under the lock', needs('Linux'), () => {
     expect((await read('change')).asked).toEqual(['version']);
   });
 
-  it.each(['version', 'image', 'servers', 'policy'] as const)(
-    'asks again after `%s` has failed',
-    async (question) => {
-      const { read, change } = openHost();
-      change({ [question]: '' });
-      await read('plan');
-      change({ [question]: ANSWERS[question] });
-      expect(await read('change')).toEqual({ asked: [question], seen: FIRST });
-    },
-  );
+  it.each(['version', 'servers', 'policy'] as const)('asks again after `%s` has failed', async (question) => {
+    const { read, change } = openHost();
+    change({ [question]: '' });
+    await read('plan');
+    change({ [question]: ANSWERS[question] });
+    expect(await read('change')).toEqual({ asked: [question], seen: FIRST });
+  });
 });

@@ -12,7 +12,7 @@ import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
 import { dockerObstacle, releaseObstacle } from '../../../host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../host/startup/docker-update.ts';
 import { fileObstacle } from '../../../host/startup/file-obstacles.ts';
-import { imageObstacle, scriptObstacle } from '../../../host/startup/install-obstacles.ts';
+import { scriptObstacle } from '../../../host/startup/install-obstacles.ts';
 import { iptablesObstacle, leftoverRuleObstacle } from '../../../host/startup/iptables-obstacles.ts';
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import { nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
@@ -25,6 +25,7 @@ import {
   undecidedObstacle,
 } from '../../../host/startup/obstacle.ts';
 import { lastFailureGap, lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
+import { fetchObstacle, imageObstacle, stopImageObstacle } from '../../../host/startup/pull-obstacles.ts';
 import { configGap, versionGap } from '../../../host/startup/setup-gaps.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import type { SavedState } from '../../saved-state.ts';
@@ -125,6 +126,27 @@ const scriptPresent = obstacleCheck('script', 'The weave script is there', scrip
 const imagesPresent = withDockerCheck(
   obstacleCheck('images', 'The images of weave are there', imageObstacle),
 );
+/** Defines a check of something that most sites lack, so that a pass is not shown. */
+const quietObstacleCheck: typeof obstacleCheck =
+  (...definition) =>
+  (...hosts) => ({ ...obstacleCheck(...definition)(...hosts), isQuiet: true });
+
+const startFetchesNothing = quietObstacleCheck(
+  'start-fetches',
+  'A start pulls and downloads nothing',
+  (facts) => fetchObstacle(facts, 'start'),
+);
+/** Warns if weave requires a unit that pulls or downloads at each boot. */
+export const bootFetchesNothing = quietObstacleCheck(
+  'boot-fetches',
+  'A boot pulls and downloads nothing',
+  (facts) => fetchObstacle(facts, 'boot'),
+);
+const stopHasImage = quietObstacleCheck(
+  'stop-image',
+  'The image that stops weave is there',
+  stopImageObstacle,
+);
 const hasDiskSpace = withDockerCheck(
   obstacleCheck(
     'disk',
@@ -209,6 +231,7 @@ const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] =
 /** Checks that weave will start on these hosts with the files that they have. The pre-check uses it. */
 export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...installedVersionStarts(ids),
+  startFetchesNothing(ids),
   noFailureKnown(ids),
   scriptWorks(ids),
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
@@ -227,6 +250,8 @@ export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[
  */
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
   predictable(scriptPresent(ids)),
+  stopHasImage(ids),
+  startFetchesNothing(ids),
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
@@ -267,6 +292,7 @@ export const willStartWithCopy = (
     copySource,
   ),
   usesHostIptables(ids, copySource),
+  startFetchesNothing(ids, copySource),
   portsFree(ids, copySource),
   hasDiskSpace(ids),
   scriptWorks(ids),

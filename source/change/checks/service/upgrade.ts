@@ -10,7 +10,7 @@ import {
 import { knownFact, knownValue } from '../../../host/facts/known.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
-import { FORK_SINCE, imageNames, isOlderVersion, type Release } from '../../../host/release.ts';
+import { FORK_SINCE, imageNames, isDataImage, isOlderVersion, type Release } from '../../../host/release.ts';
 import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
 import { iptablesObstacle } from '../../../host/startup/iptables-obstacles.ts';
 import {
@@ -96,7 +96,7 @@ export const findMissingImages = (
   images: readonly string[],
 ): readonly string[] =>
   images.filter((image) => {
-    if (image.endsWith('/weavedb:latest')) return !supplier?.images?.has(image);
+    if (isDataImage(image)) return !supplier?.images?.has(image);
     const imageArchitecture = supplier?.images?.get(image);
     return imageArchitecture !== recipient.architecture;
   });
@@ -230,7 +230,8 @@ export const targetReleaseWillStart = (
     ids,
     ({ owner: dockerHubUser, otherScript }, facts) => {
       const removeSetting = 'Remove that setting first.';
-      const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
+      const pinned =
+        knownValue(facts.launchImages)?.pinnedTag ?? launchVariable(facts, 'WEAVE_VERSION') ?? version;
       if (pinned !== version)
         return fatalObstacle(
           (on) => msg`WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`,

@@ -53,6 +53,8 @@ const file = (given: Parameters<typeof fileOf>[1]): Given => ({
   file: fileOf([peersLine(...five), 'WEAVE_MTU=1400'], given),
 });
 const flaw = (kind: FileFlaw['kind'], variable = 'PEERS') => file({ flaws: [{ kind, line: 1, variable }] });
+const CORP = { owner: 'corp', pinnedTag: null, hasDataImage: true };
+const pull = { command: 'weave setup', path: '/etc/w.service', line: 7, runsAt: 'start' } as const;
 const vpn = { routes: known(['10.40.0.0/16']) };
 const failed = {
   unit: unitOf({ active: 'failed', result: 'timeout' }),
@@ -71,6 +73,8 @@ it.each<[string, string, Given]>([
   ['a value in Latin-1', 'file-read !', flaw('not-utf-8', '')],
   ['no script', 'script', start({ missingScript: '/usr/local/bin/weave' })],
   ['no image', 'images', start({ images: ['weaveexec:2.8.1'] })],
+  ['no image of weavedb', 'images', start({ launchImages: { ...CORP, hasDataImage: false } })],
+  ['a tag that is no release', 'images', start({ launchImages: { ...CORP, pinnedTag: 'stable' } })],
   ['a full disk', 'disk', start({ shortages: [{ of: 'space', folder: '/var/lib/docker' }] })],
   ['no inodes', 'disk', start({ shortages: [{ of: 'inodes', folder: '/run' }] })],
 ])('%s blocks the plan, the stop, the reset and the start', (_, id, h2) => {
@@ -203,11 +207,33 @@ it.each<[string, string, Given]>([
   ],
   ['warn file-read', 'a byte order mark', flaw('byte-order-mark', 'WEAVE_MTU')],
   ['warn docker-fits', 'an unknown Docker version', start({ docker: null })],
+  ['warn start-fetches', 'a pull at each start', start({ fetches: [pull] })],
+  ['warn boot-fetches', 'a pull at each boot', start({ fetches: [{ ...pull, runsAt: 'boot' }] })],
   ['warn images', 'missing images', { ...failed, ...start({ images: [] }) }],
 ])('what weave may survive is decided once, in the plan: "%s" for %s', (expected, _, h2) => {
   expect(issues(restart, 'preflight', world({ h2 }))).toContain(expected);
   expect(issues(restart, 'start', world({ h2 }))).toBe('');
 });
+
+it.each<[string, Partial<StartFacts>, string]>([
+  [
+    'weavedb',
+    { launchImages: { ...CORP, hasDataImage: false } },
+    "docker tag $(docker inspect -f '{{.Image}}' --type container weavedb) corp/weavedb:latest",
+  ],
+  ['weaveexec', { launchImages: CORP, images: ['weave:2.8.1'] }, 'docker pull corp/weaveexec:2.8.1'],
+])('names the command that brings a missing %s', (_, given, command) =>
+  expect(said(restart, 'images', { h2: start(given) })).toContain(command),
+);
+
+it.each([
+  ['a restart of all', all],
+  ['a reset', reset],
+])('%s names a pull at each start', (_, change) =>
+  expect(said(change, 'start-fetches', { h2: start({ fetches: [pull] }) })).toContain(
+    'Each start of weave on h2 runs weave setup (/etc/w.service:7).',
+  ),
+);
 
 it('names in PEERS that resolve block nothing', () => {
   const named = world(

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type Release, releases } from '../../../../source/demo/releases.ts';
+import { UNASKED } from '../../../../source/host/facts/known.ts';
 import { readHostFacts } from '../../../../source/host/read-host-facts.ts';
 import { dockerObstacle } from '../../../../source/host/startup/docker-obstacles.ts';
-import { imageObstacle } from '../../../../source/host/startup/install-obstacles.ts';
+import { imageObstacle } from '../../../../source/host/startup/pull-obstacles.ts';
 import { rmpeerNotRunCodes } from '../../../../source/remote/tombstones.ts';
 import { primeNotStartedCodes } from '../../../../source/remote/weave.ts';
 import { textOf } from '../../../support/plans/messages.ts';
@@ -62,7 +63,8 @@ describe.each(releases)('what real hosts with weave %s answered', (release) => {
 
   it('shows a Docker and images that fit', () => {
     const facts = factsOf(release, 'running: inspect');
-    expect([dockerObstacle(facts), imageObstacle(facts)]).toEqual([null, null]);
+    // The recording is older than the question for the owner of the images.
+    expect([dockerObstacle(facts), imageObstacle({ ...facts, launchImages: UNASKED })]).toEqual([null, null]);
   });
 
   it.each([
