@@ -118,6 +118,8 @@ export type ReadPosition = {
   readonly view?: ClusterView;
   /** Set if no trial may run, since trials write. */
   readonly isReadOnly?: boolean;
+  /** Set if a person has started the change, whose readings may then load a kernel module. */
+  readonly isStarted?: boolean;
 };
 
 /** The hosts that a person names for a change: its target, and the hosts after it, which the change adds. */

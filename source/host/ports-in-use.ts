@@ -6,9 +6,8 @@ import type { ProbeFields } from './probe-fields.ts';
 // probe prints sockets in the hex notation of /proc/net/tcp:
 //
 //   = port-in-use tcp 1A7F 00000000      6783/tcp on all addresses
-//   = single-stack 6783/tcp              the IPv6 socket of this port takes no IPv4
 
-/** A port that a program has opened, as in `22/tcp`, and its IPv4 address if it has one. 0.0.0.0 stands for all. */
+/** An open port, as in `22/tcp`, and its IPv4 address if it has one. 0.0.0.0 stands for all, and `::` may. */
 type Socket = { readonly port: string; readonly address: string | null };
 
 /** The ports and links that a host uses. */
@@ -20,19 +19,15 @@ export type InUse = {
   readonly linkAddresses: ReadonlyMap<string, string>;
 };
 
-/** Parses the listening sockets. One for all IPv6 addresses counts for IPv4, too, unless it is IPv6-only. */
-const readSockets = (fields: ProbeFields): readonly Socket[] => {
-  const ipv6Only = new Set(fields.all('single-stack'));
-  return fields.all('port-in-use').flatMap((line) => {
+const readSockets = (fields: ProbeFields): readonly Socket[] =>
+  fields.all('port-in-use').flatMap((line) => {
     const [, protocol, hexPort, hexAddress = ''] =
       /^(tcp|udp) ([\dA-F]{4})(?: ([\dA-F]+))?$/.exec(line) ?? [];
     if (hexPort === undefined) return [];
     const port = `${Number.parseInt(hexPort, 16)}/${protocol}`;
     const address = decodeSocketAddress(hexAddress) ?? null;
-    if (address === '::' && !ipv6Only.has(port)) return { port, address: '0.0.0.0' };
-    return { port, address: address?.includes(':') ? null : address };
+    return { port, address: address !== '::' && address?.includes(':') ? null : address };
   });
-};
 
 /** Reads the ports and links in use from the probe's output; undefined if it was not asked for them. */
 export const readInUse = (fields: ProbeFields): InUse | undefined => {

@@ -36,6 +36,8 @@ export const REASONS = {
     'docker-slow': 'docker ran out of time',
     'docker-denied': 'this user may not talk to docker',
     'would-load': 'that would load the kernel module %s',
+    'no-diag': "the kernel doesn't answer ss",
+    'no-modules': 'this host has no folder of modules for its kernel, as in a container',
     unlisted: 'Docker does not list them for this user',
     'links-hidden': 'this user may not see their links',
   },

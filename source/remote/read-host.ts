@@ -49,6 +49,8 @@ export type ProbeOptions = Readonly<Partial<Record<Extra, boolean>>> & {
   readonly files?: boolean;
   /** With `files`: asks only systemd about Docker, because a call in the moment of a stop would start it again. */
   readonly spare?: boolean;
+  /** May load the kernel modules by which `ss` reads sockets. Only a change that a person has started sets it. */
+  readonly modules?: boolean;
   /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
   readonly backups?: boolean;
 };
@@ -148,7 +150,7 @@ const optionArguments = (
   options: ProbeOptions,
   addresses: readonly string[],
 ): readonly string[] => {
-  const extras = ([...EXTRAS, 'files', 'spare'] as const).filter((extra) => options[extra]);
+  const extras = ([...EXTRAS, 'files', 'spare', 'modules'] as const).filter((extra) => options[extra]);
   // To the script, `-` means "none": no extras here, and no port to test below.
   const args = [extras.join() || '-', ...layoutArguments(peer), ...readyArguments(peer, options)];
   if (options.starts && peer.layout?.hasUnit === false)

@@ -24,9 +24,7 @@ it("the probe reads each fact on the demo's hosts, when its declaration says so"
   const probe = async (host: HostConfig, options?: ProbeOptions): Promise<ProbeFields> => {
     const command = readHostCommand(host, 'salt', options);
     const env = loginEnvironment(rootOf(demo, host.address), 'root', process.env.PATH ?? '');
-    const shell = spawn('/bin/sh', ['-c', commandLine(command, { sudo: false })], {
-      env: { ...env, SSH_CONNECTION: `127.0.0.1 50000 ${host.address} 22` },
-    });
+    const shell = spawn('/bin/sh', ['-c', commandLine(command, { sudo: false })], { env });
     shell.stdin.end(revealInput(command));
     return new ProbeFields((await text(shell.stdout)).split('\n'));
   };
@@ -35,6 +33,7 @@ it("the probe reads each fact on the demo's hosts, when its declaration says so"
     probe(stopped),
     probe(peer, {
       ...Object.fromEntries(EXTRAS.map((extra) => [extra, true])),
+      modules: true,
       occasion: { kind: 'restart-all', id: 'r1', turn: [] },
     }),
   ]);

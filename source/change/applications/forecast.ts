@@ -69,7 +69,7 @@ export function forecastApplications(
     finishedJobs: find(restarted, (facts) => runningDependents(facts).filter(isFinishedWork)),
     strandedUnits: find(leaving, runningDependents),
     proxyClients: find([...restarted, ...leaving], (facts) =>
-      (facts.proxyClients.known ? facts.proxyClients.value : [])
+      facts.likelyClients
         .filter(({ unit }) => !runningDependents(facts).some(({ name }) => name === unit))
         .map(({ unit, program, pid }) => ({ name: unit ?? `${program} (pid ${pid})` })),
     ),

@@ -1,12 +1,13 @@
 import { groupsBy } from '../../base/majority.ts';
 import { endSentence, listHosts } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import type { Unknown } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Check, type CheckContext, checkOn, onlyInPlan, readsOn } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { asResult, block, type CheckIssue, isBlocking, warn } from '../checks/result.ts';
-import { whyUnlisted } from '../checks/running.ts';
+import { applicationsOn, whyUnlisted } from '../checks/running.ts';
 import { decisionState, isAccepted, isWaived, type NamedOnHost, saveDecision } from '../decisions.ts';
 import { describeDebt } from '../hooks/debt.ts';
 import { hooksOn } from '../hooks/state.ts';
@@ -35,10 +36,14 @@ const UNLISTED = '*';
 /** The same for a host that owes its hook after-start. */
 const DRAINED = '*drained';
 
+/** The same for a host whose proxy has clients that are not known. */
+const CLIENTS = '*clients';
+
 type Risks = {
   readonly out: readonly OutApplication[];
   readonly drained: readonly NamedOnHost[];
   readonly unlisted: readonly (NamedOnHost & { readonly because: string })[];
+  readonly clients: readonly (NamedOnHost & { readonly why: Unknown })[];
 };
 
 /** The hosts of each step that stops or resets weave. */
@@ -49,10 +54,19 @@ function runsWeave(context: CheckContext, id: HostAddress): boolean {
   return container ? container.status === 'running' : report !== null;
 }
 
+/** Says why the clients of a host's proxy are not known. A plan may go by the likely ones, since the change reads them all. */
+function whyNoClients(context: CheckContext, id: HostAddress): Unknown | null {
+  const facts = applicationsOn(context, id);
+  if (facts === undefined || facts.proxyClients.known || !runsWeave(context, id)) return null;
+  const { proxyClients, likelyClients } = facts;
+  return proxyClients.reason === 'would-load' && likelyClients.length > 0 ? null : proxyClients;
+}
+
 /** Whether a stop of weave there takes anything away that runs now, or that may. */
 export const hasAnythingAtStake = (context: CheckContext, id: HostAddress): boolean =>
   runsWeave(context, id) &&
-  (applicationsAtStake(context, id).length > 0 || whyUnlisted(context, id) !== null);
+  (applicationsAtStake(context, id).length > 0 ||
+    (whyUnlisted(context, id) ?? whyNoClients(context, id)) !== null);
 
 /** A drained host matters to any stop, since its hooks may serve what no list of applications has. */
 const findDrained = (context: CheckContext, stops: Stops, peers: readonly HostAddress[]): Risks['drained'] =>
@@ -81,7 +95,11 @@ function findRisks(
     const because = whyUnlisted(context, host);
     return because === null ? [] : { host, name: UNLISTED, because };
   });
-  return { out, unlisted };
+  const clients = [...new Set(stops.flat())].flatMap((host) => {
+    const why = whyUnlisted(context, host) === null && whyNoClients(context, host);
+    return why ? { host, name: CLIENTS, why } : [];
+  });
+  return { out, unlisted, clients };
 }
 
 const MAX_DESCRIBED = 3;
@@ -125,6 +143,16 @@ const describeUnlisted = (unlisted: Risks['unlisted']): readonly Message[] =>
       msg`Which units and containers run on ${listHosts(same.map(({ host }) => host))} is not known, because ${same[0].because}. A replica there may be out already, and what stops with weave may stay stopped. Check systemctl and docker ps there.`,
   );
 
+const describeClients = (clients: Risks['clients']): readonly Message[] =>
+  groupsBy(clients, ({ why }) => why.because).map((same) => {
+    const { because, reason } = same[0].why;
+    const outlook =
+      reason === 'would-load'
+        ? 'Some do, and will lose their connection. The change names them before it stops weave.'
+        : 'A unit that does may fail when weave stops, and stay stopped. Check systemctl --failed there afterwards.';
+    return msg`Which programs use weave's proxy on ${listHosts(same.map(({ host }) => host))} is not known, because ${because}. ${outlook}`;
+  });
+
 /** A check of risks, and what to save once a person has accepted its warning. */
 export type Guard = { readonly check: Check; readonly accept: (context: CheckContext) => SavedState };
 
@@ -136,7 +164,7 @@ function guard(
   whilePassing: (passing: readonly OutApplication[], context: CheckContext) => CheckIssue,
 ): Guard {
   const lasting = ({ out }: Risks) => out.filter(({ isPassing }) => !isPassing);
-  const all = (risks: Risks) => [...lasting(risks), ...risks.drained, ...risks.unlisted];
+  const all = (risks: Risks) => [...lasting(risks), ...risks.drained, ...risks.unlisted, ...risks.clients];
   const check = checkOn(
     readsOn(peers, 'applications'),
     id,
@@ -158,6 +186,7 @@ function guard(
       const text = joinMessages([
         ...describeOut(lasting(risks)),
         ...describeUnlisted(risks.unlisted),
+        ...describeClients(risks.clients),
         ...debts,
       ]);
       const warning = { ...warn(text), varies: true, key: names.sort().join() } as const;
@@ -213,14 +242,19 @@ export const stopGuard = (own: readonly HostAddress[], peers: readonly HostAddre
       const looked = present.filter((id) => own.includes(id) || !isInTurn(saved, id));
       const isStopped = (id: HostAddress) =>
         !runsWeave(context, id) && savedOutages(saved).some(({ host, open }) => host === id && open);
-      const { out, unlisted } = findRisks(context, [own], looked, findOutDuringChange);
+      const { out, unlisted, clients } = findRisks(context, [own], looked, findOutDuringChange);
       const drained = findDrained(
         context,
         [own],
         present.filter((id) => !isStopped(id)),
       );
       const isNew = (risk: NamedOnHost) => !isAccepted(saved, risk);
-      return { out: out.filter(isNew), drained: drained.filter(isNew), unlisted: unlisted.filter(isNew) };
+      return {
+        out: out.filter(isNew),
+        drained: drained.filter(isNew),
+        unlisted: unlisted.filter(isNew),
+        clients: clients.filter(isNew),
+      };
     },
     awaitAll,
   );

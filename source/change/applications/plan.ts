@@ -3,6 +3,7 @@ import type { ApplicationFacts } from '../../host/applications/application-facts
 import { findDependents, isFinishedWork } from '../../host/applications/dependents.ts';
 import { findStarters, type Starter } from '../../host/applications/starters.ts';
 import { isUp } from '../../host/applications/units.ts';
+import { isReadAsRoot } from '../../host/facts/account.ts';
 import { whyUnknown } from '../../host/facts/fact-gaps.ts';
 import type { Known } from '../../host/facts/known.ts';
 import type { GapSubject } from '../../host/facts/subjects.ts';
@@ -14,7 +15,7 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check
 import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
-import { type CheckIssue, warn, withCommands } from '../checks/result.ts';
+import { type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
 import { applicationsOn } from '../checks/running.ts';
 import { hostAddresses } from '../steps/step.ts';
 import {
@@ -63,6 +64,16 @@ const refusedStartIssue = (context: CheckContext, id: HostAddress, units: string
         ),
   );
 
+function unreadFileIssue(context: CheckContext, host: HostConfig, kept: Known<unknown>): CheckIssue {
+  const issue = gapIssue(context, host.address, 'units', kept);
+  const { facts } = lookUpHost(context, host.address);
+  // Without root, the file may not even exist.
+  if (issue === null || !facts || !isReadAsRoot(facts)) return issue;
+  return warnOfGap(
+    msg`${typedPath(host, unitsFile(host))} on ${hostRef(host.address)} can't be read. Units that an earlier change has stopped there will stay stopped.`,
+  );
+}
+
 function restartIssues(
   context: CheckContext,
   host: HostConfig,
@@ -93,6 +104,7 @@ function restartIssues(
       : warn(
           msg`An earlier change stopped these units on ${hostRef(id)}, and this one starts them again: ${owed}. If one is to stay stopped, first delete its line from ${typedPath(host, unitsFile(host))} there.`,
         ),
+    unreadFileIssue(context, host, facts.kept),
     isWeaveStopped(context, id) ? null : gapIssue(context, id, 'proxy', facts.proxyClients),
   ];
 }

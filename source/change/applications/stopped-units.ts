@@ -13,6 +13,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { applicationsOn, containerStatesOn, readingTime, unitOn } from '../checks/running.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
+import { expectedUnits } from './baseline.ts';
 import { unitFault } from './health.ts';
 
 // The host notes in a file which units its stop of weave takes down, and starts them from there. So it needs no console
@@ -66,6 +67,14 @@ function candidatesOn(context: CheckContext, id: HostAddress): readonly RelatedU
   return facts ? findDependents(facts).all.filter((unit) => !isFinishedWork(unit)) : [];
 }
 
+/** Returns the units that the change has seen on a host, if this reading may lack some. */
+function rememberedUnits(context: CheckContext, id: HostAddress): readonly string[] {
+  const facts = applicationsOn(context, id);
+  if (facts?.graph.known && facts.proxyClients.known) return [];
+  const candidates = candidatesOn(context, id).map(({ name }) => name);
+  return expectedUnits(context.saved, id).filter((name) => !candidates.includes(name));
+}
+
 /** Returns the units that would have to be started after a stop of weave now, in their order. */
 export const unitsToRestore = (
   context: CheckContext,
@@ -107,6 +116,7 @@ export function formatUnitsToKeep(
     ...inStartOrder([...candidates, ...owed]).map((unit) =>
       [kindOf(unit), unit.name, ...prerequisitesOf(unit, units)].join(' '),
     ),
+    ...rememberedUnits(context, id).map((name) => `if-active ${name}`),
     ...new Set(
       containers.filter((one) => named.has(one.id)).map((one) => `container ${formatContainerRef(one)}`),
     ),

@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
-import { type Check, type HostRead, readsOn } from '../checks/check.ts';
+import { type Check, type ExtraFact, type HostRead, readsOn } from '../checks/check.ts';
 import {
   alsoReading,
   commandOf,
@@ -94,6 +94,9 @@ function needsOnlyFiles(steps: readonly Step[], host: HostAddress, at: number, i
   return ofHost.length > 0 && ofHost.every(({ onlyFiles }) => onlyFiles);
 }
 
+/** The extras that are whole only with the kernel modules of `ss`. */
+const READ_BY_SS: readonly ExtraFact[] = ['applications', 'starts'];
+
 /**
  * Returns the extras to fetch from a host at the step with the index `at`: those of that step, and those that later
  * steps need early. The first step, the pre-check, fetches all extras, because it also tries the later steps.
@@ -102,7 +105,11 @@ export const probeOptionsFor = (
   steps: readonly Step[],
   host: HostAddress,
   at: number,
-  { view, isVerifying }: { readonly view?: ClusterView; readonly isVerifying?: boolean },
+  {
+    view,
+    isVerifying,
+    isStarted,
+  }: { readonly view?: ClusterView; readonly isVerifying?: boolean; readonly isStarted?: boolean },
 ): ProbeOptions => {
   const isPreCheck = at === 0;
   const reads = (extraReadsByHost(steps).get(host) ?? []).filter(
@@ -127,6 +134,7 @@ export const probeOptionsFor = (
     ...(units.length > 0 && { units }),
     ...(writes.length > 0 && { writes }),
     ...Object.fromEntries(factNames.map((name) => [name, true])),
+    ...(isStarted && factNames.some((name) => READ_BY_SS.includes(name)) && { modules: true }),
     ...(portByEntry.size > 0 && {
       ask: [...portByEntry.keys()],
       ports: true,

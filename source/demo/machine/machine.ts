@@ -11,6 +11,7 @@ import {
 import { appendToJournal, type Host, restartsAtBoot, runningWeaver } from '../world/host.ts';
 import type { World } from '../world/world.ts';
 import { type HostFiles, hostPaths, wantsLink } from './files.ts';
+import { Kernel } from './kernel.ts';
 import { readUnit, type Unit, unitLaunchOptions, unitValue, weaveUnitName } from './launch.ts';
 import { ProcFiles } from './proc.ts';
 import type { Service } from './service.ts';
@@ -37,6 +38,7 @@ export class Machine {
   readonly host: Host;
   readonly files: HostFiles;
   readonly proc: ProcFiles;
+  readonly kernel: Kernel;
   readonly #release: Release;
   #system: System;
   dockerRuns = true;
@@ -61,7 +63,8 @@ export class Machine {
     this.world = world;
     this.host = host;
     this.files = files;
-    this.proc = new ProcFiles(files);
+    this.proc = new ProcFiles(files, this.services);
+    this.kernel = new Kernel(files);
     world.onChange((changed) => {
       if (changed === host) this.#hostChanged();
     });
@@ -192,7 +195,7 @@ export class Machine {
 
   /** Stops the unit, as `systemctl stop` does. A failed unit stays failed. */
   async stop(): Promise<void> {
-    for (const service of this.services) service.stop();
+    for (const service of this.services) service.endWithWeave();
     if (this.unit.active !== 'active' && this.unit.active !== 'activating') return;
     this.#log('Stopping weave.service - Weave Network...');
     this.unit = { ...this.unit, active: 'deactivating', sub: 'stop' };
@@ -205,7 +208,7 @@ export class Machine {
 
   /** Restarts the unit and those that stop with it, as `systemctl restart` does. False if weave's start fails. */
   async restart(): Promise<boolean> {
-    const running = this.services.filter(({ state }) => state === 'active');
+    const running = this.services.filter(({ state, requiresWeave }) => requiresWeave && state === 'active');
     await this.stop();
     return this.#startWith(running);
   }
@@ -278,6 +281,7 @@ export class Machine {
 
   #boot(): void {
     this.dockerRuns = true;
+    this.kernel.boot();
     this.files.remove('run');
     this.files.folder('run');
     this.writeIds();
@@ -285,7 +289,7 @@ export class Machine {
     if (weaver && restartsAtBoot(weaver))
       this.world.after(500, () => this.world.launch(this.host.id, weaver.options, weaver.version));
     // A unit that requires weave starts it, even if it is disabled.
-    if (this.enabled || this.services.length > 0)
+    if (this.enabled || this.services.some(({ requiresWeave }) => requiresWeave))
       this.world.after(1500, () => void this.#startWith(this.services));
   }
 }

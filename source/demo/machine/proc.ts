@@ -1,9 +1,11 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type Clients, findClients } from '../world/clients.ts';
 import { addressNumber } from '../world/containers.ts';
-import { type Container, type Host, runningWeaver, SLEEVE_MTU } from '../world/host.ts';
+import { type Container, type Host, runningWeaver } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
+import { PROXY_SOCKET, proxyClients, type Service } from './service.ts';
 
 /** Formats an address as `/proc/PID/net/route` does on a little-endian processor. */
 const routeHex = (address: number): string =>
@@ -36,9 +38,13 @@ export class ProcFiles {
   readonly #writtenValues = new Map<string, string>();
   /** The text that was last written for each pid. */
   #processes = new Map<number, string>();
+  readonly #services: readonly Service[];
+  #clients: ReturnType<typeof proxyClients> = [];
 
-  constructor(files: HostFiles) {
+  constructor(files: HostFiles, services: readonly Service[]) {
     this.#files = files;
+    this.#services = services;
+    this.#set('net/tcp6', `0: ${'0'.repeat(32)}:0016 ${'0'.repeat(32)}:0000 0A`);
   }
 
   /** Brings the files up to date. Call it before a program tells the probe what to look up there. */
@@ -48,8 +54,7 @@ export class ProcFiles {
     // No real host has this file. It spares the demo a call of nft at every reading.
     this.#set('net/nftables', packetPath.firewalld ? 'firewalld' : '');
     this.writeListeners(host);
-    this.#set('net/unix', '');
-    if (host.defaultMtu !== SLEEVE_MTU) this.#files.folder('sys/module/openvswitch');
+    this.#writeProxyClients();
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(packetPath.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(packetPath.conntrack.max));
@@ -75,6 +80,19 @@ export class ProcFiles {
       const clients = findClients(hosts, host, container);
       if (clients) writeFileSync(this.#files.path(`proc/${container.pid}/tcp`), socketLines(clients));
     }
+  }
+
+  #writeProxyClients(): void {
+    const clients = proxyClients(this.#services);
+    this.#set('net/unix', clients.map(({ pid }) => `0: 3 0 0 0001 03 ${pid}1 ${PROXY_SOCKET}`).join('\n'));
+    if (isDeepStrictEqual(clients, this.#clients)) return;
+    for (const { pid } of this.#clients) this.#files.remove(`proc/${pid}`);
+    for (const { pid, unit } of clients) {
+      this.#files.write(`proc/${pid}/comm`, 'docker\n');
+      this.#files.write(`proc/${pid}/cgroup`, `0::/system.slice/${unit}\n`);
+      this.#files.write(`proc/${pid}/environ`, `DOCKER_HOST=unix://${PROXY_SOCKET}\0`);
+    }
+    this.#clients = clients;
   }
 
   #set(place: string, value: string): void {

@@ -8,8 +8,17 @@ export const CHECK_INTERVAL: Millis = 2_000;
 /** How long a replica needs weave before it serves, as one that must catch up with the others. */
 const WARM_UP: Millis = 25_000;
 
+export const PROXY_SOCKET = '/var/run/weave/weave.sock';
+
+/** Above the pids of all containers. */
+const FIRST_CLIENT_PID = 4_000_000;
+
+/** Returns the `docker run` of each running application, which is connected to weave's proxy. */
+export const proxyClients = (services: readonly Service[]) =>
+  services.flatMap(({ unit, state }, at) => (state === 'active' ? { unit, pid: FIRST_CLIENT_PID + at } : []));
+
 /**
- * A simulated application: an enabled unit with `Requires=weave.service`, which makes a new container at each start and
+ * A simulated application: an enabled unit, which makes a new container at each start and
  * deletes it at each stop. The container has a health check.
  */
 export class Service {
@@ -22,6 +31,8 @@ export class Service {
   inactiveAt: Millis | null = null;
   /** What it logs as it fails at each start. Null while it can start. */
   startError: string | null = null;
+  /** Whether it has `Requires=weave.service`. Otherwise it fails when weave's proxy ends. */
+  requiresWeave = true;
 
   constructor(world: World, host: Host, name: string) {
     this.#world = world;
@@ -65,6 +76,12 @@ export class Service {
     if (container) this.#host.containers.splice(this.#host.containers.indexOf(container), 1);
     this.state = 'inactive';
     this.inactiveAt = this.#world.now;
+  }
+
+  endWithWeave(): void {
+    if (this.state !== 'active') return;
+    this.stop();
+    if (!this.requiresWeave) this.state = 'failed';
   }
 
   /** Whether it served its clients at this time, which must not be long ago. */

@@ -28,7 +28,7 @@ export function serviceProperties(machine: Machine, service: Service): Readonly<
     Result: state === 'failed' ? 'exit-code' : 'success',
     ExecMainStatus: state === 'failed' ? '125' : '0',
     ExecStart: `{ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --rm --name ${containerName} serve }`,
-    Requires: machine.unitName,
+    Requires: service.requiresWeave ? machine.unitName : '',
     After: machine.unitName,
     WantedBy: 'multi-user.target',
     ActiveEnterTimestamp: timestamp(activeAt),

@@ -44,7 +44,10 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
     UnitFileState: unit === null ? '' : unitFileState(machine, name, unitValue(unit, 'WantedBy') !== null),
     NeedDaemonReload: 'no',
     Id: name,
-    RequiredBy: name === machine.unitName ? machine.services.map((one) => one.unit).join(' ') : '',
+    RequiredBy:
+      name === machine.unitName
+        ? machine.services.flatMap((one) => (one.requiresWeave ? one.unit : [])).join(' ')
+        : '',
     WantedBy: machine.files.has(wantsLink(name)) ? 'multi-user.target' : '',
   };
 };

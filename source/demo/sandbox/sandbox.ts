@@ -6,6 +6,7 @@ import { curl } from '../programs/curl.ts';
 import { docker } from '../programs/docker.ts';
 import { aptCache, getent, hostname, journalctl } from '../programs/host.ts';
 import { ip, iptables, iptablesSave, nft, nsenter } from '../programs/network.ts';
+import { ss } from '../programs/ss.ts';
 import { systemctl } from '../programs/systemctl.ts';
 import { weave } from '../programs/weave.ts';
 import type { Release } from '../releases.ts';
@@ -24,6 +25,7 @@ export const standIns: Readonly<Record<string, StandIn>> = {
   journalctl,
   nft,
   nsenter,
+  ss,
   systemctl,
   weave,
 };
@@ -61,4 +63,5 @@ export const loginEnvironment = (root: string, user: string, path: string): Reco
   LOGNAME: user,
   SHELL: '/bin/sh',
   LANG: 'C.UTF-8',
+  SSH_CONNECTION: '127.0.0.1 50000 127.0.0.1 22',
 });

@@ -37,6 +37,8 @@ export type UnitGraph = {
 export type ApplicationFacts = {
   readonly graph: Known<UnitGraph>;
   readonly proxyClients: Known<readonly ProxyClient[]>;
+  /** The same if they are known. Otherwise the processes whose arguments or variables name the proxy. */
+  readonly likelyClients: readonly ProxyClient[];
   readonly containers: Known<readonly ContainerState[]>;
   readonly exits: ReadonlyMap<string, EndedContainer>;
   readonly kept: Known<KeptUnits>;
@@ -72,16 +74,17 @@ export function readApplicationFacts(fields: ProbeFields): ApplicationFacts {
     fields.why(field) || value === undefined ? fields.unknown(field) : knownFact(value);
   const units = readRelatedUnits(fields);
   const [weave] = units.values();
-  const clients = [...new Set(fields.all('proxy-client'))].sort().map(parseProxyClient);
+  const clients = [...new Set([...fields.all('proxy-client'), ...fields.all('likely-proxy-client')])]
+    .sort()
+    .map(parseProxyClient)
+    .filter(({ unit }) => unit !== weave?.name);
   return {
     graph: unlessFailed(
       'related-units',
       weave && { weave, units, enabledBy: fields.all('enabled-by').filter(isUnitName) },
     ),
-    proxyClients: unlessFailed(
-      'proxy-clients',
-      fields.first('proxy-clients-known') ? clients.filter(({ unit }) => unit !== weave?.name) : undefined,
-    ),
+    proxyClients: unlessFailed('proxy-clients', fields.first('proxy-clients-known') ? clients : undefined),
+    likelyClients: clients,
     containers: unlessFailed('container-states', readContainerStates(fields)),
     exits: readContainerExits(fields),
     kept: unlessFailed('kept-unit', parseKeptUnits(fields.all('kept-unit'))),

@@ -42,10 +42,10 @@ export type Dependents = {
   readonly all: readonly RelatedUnit[];
 };
 
-export const findDependents = memoize(({ graph, proxyClients }: ApplicationFacts): Dependents => {
+export const findDependents = memoize(({ graph, likelyClients }: ApplicationFacts): Dependents => {
   if (!graph.known) return { stopping: [], stoppedFirst: [], all: [] };
   const { weave } = graph.value;
-  const clients = proxyClients.known ? proxyClients.value.flatMap(({ unit }) => unit ?? []) : [];
+  const clients = likelyClients.flatMap(({ unit }) => unit ?? []);
   const bySystemd = stoppedWith(graph.value, weave.stops);
   const stoppedFirst = unitsThatStartWeave(graph.value).filter(
     (unit) => clients.includes(unit.name) && unit.restart !== 'no' && !bySystemd.includes(unit),

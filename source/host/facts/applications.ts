@@ -13,7 +13,7 @@ export const applications = defineFact({
 
 /** The fields of its parts, each of which is known or not by itself. */
 export const APPLICATION_FIELDS: Disguises = allOf(
-  `related-units related-unit enabled-by unit-error proxy-clients proxy-clients-known proxy-client
+  `related-units related-unit enabled-by unit-error proxy-clients proxy-clients-known proxy-client likely-proxy-client
   container-states container-state container-traits container-exit kept-unit kept-application`,
   drop,
 );

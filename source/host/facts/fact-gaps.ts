@@ -53,6 +53,8 @@ const CAUSES: Readonly<Record<ProbeReason, GapCause | 'denied'>> = {
   'docker-hangs': 'timeout',
   'docker-slow': 'timeout',
   'would-load': 'unsupported',
+  'no-diag': 'unsupported',
+  'no-modules': 'unsupported',
   failed: 'failed',
   misprints: 'failed',
   'show-failed': 'failed',

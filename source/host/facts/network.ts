@@ -62,14 +62,24 @@ export const addresses = defineFact({
 export const inUse = defineFact({
   subject: 'ports',
   readWhen: 'starts',
-  fields: allOf('ports-known port-in-use single-stack', drop),
+  fields: allOf('ports-known port-in-use', drop),
   example: ['ports-known yes', 'port-in-use tcp 0016 00000000'],
   read: (fields) => knownIfParsed(readInUse(fields)),
 });
 
+/** The ports, as in `53/udp`, whose socket for all IPv6 addresses takes no IPv4. */
+export const ipv6OnlyPorts = defineFact<readonly string[]>({
+  subject: 'ports',
+  readWhen: 'starts',
+  fields: { 'single-stack': drop },
+  example: [],
+  read: (fields) => knownFact(fields.all('single-stack')),
+  ifSilent: () => knownFact([]),
+});
+
 /** The addresses at both ends of the SSH connection, as the host sees them, and the routes over weave's bridge. */
 export const sshPath = defineFact({
-  subject: 'routes',
+  subject: 'ssh',
   readWhen: 'ssh',
   fields: { 'ssh-connection': drop },
   example: ['ssh-connection 192.0.2.9 50000 192.0.2.1 22'],
@@ -78,4 +88,5 @@ export const sshPath = defineFact({
       ends: (fields.first('ssh-connection') ?? '').split(' ').filter(isIpv4),
       weaveRoutes: routeDestinations(fields, { isOverWeave: true }),
     }),
+  restsOn: routes,
 });

@@ -3,7 +3,7 @@ import { type ProbeFields, parseYesNo } from '../probe-fields.ts';
 import { allOf, type Disguise, drop, keep } from './disguise.ts';
 import { whyNoContainer } from './docker.ts';
 import { defineFact } from './fact.ts';
-import { knownFact, knownIfParsed, UNREPORTED } from './known.ts';
+import { knownIfParsed, UNREPORTED } from './known.ts';
 
 // What the packets of containers pass on a host. `PathDetails` has the further fields of the bridge and the firewall.
 
@@ -74,14 +74,16 @@ export const leftBridge = defineFact({
   read: (fields) => knownIfParsed(parseYesNo(fields.first('left-bridge'))),
 });
 
-/** Whether the kernel can have a fast datapath; null if there is no telling. */
-export const openvswitch = defineFact<boolean | null>({
+/** Whether the kernel can have a fast datapath. With `deleted`, an update has taken its modules, and a reboot helps. */
+export const openvswitch = defineFact<boolean | 'deleted'>({
   subject: 'bridge',
   readWhen: 'starts',
   fields: { openvswitch: keep },
-  example: [],
-  read: (fields) => knownIfParsed(parseYesNo(fields.first('openvswitch'))),
-  ifSilent: () => knownFact(null),
+  example: ['openvswitch yes'],
+  read: (fields) => {
+    const answer = fields.first('openvswitch');
+    return knownIfParsed(answer === 'deleted' ? answer : parseYesNo(answer));
+  },
 });
 
 /** The backend of the host's own iptables. */

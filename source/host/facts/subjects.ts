@@ -33,5 +33,6 @@ export const GAP_SUBJECTS = {
   connections: 'connections of containers',
   job: 'record of the restart',
   hooks: 'hooks',
+  ssh: 'path of the SSH connection',
 } as const;
 export type GapSubject = keyof typeof GAP_SUBJECTS;

@@ -9,7 +9,7 @@ import { type Fact, readFact } from './fact.ts';
 import { debt, hooks, ready } from './hooks.ts';
 import { fetches, images, launchImages } from './images.ts';
 import type { Known } from './known.ts';
-import { addresses, inUse, routes, sshPath } from './network.ts';
+import { addresses, inUse, ipv6OnlyPorts, routes, sshPath } from './network.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
 import { placements } from './placement.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
@@ -44,6 +44,7 @@ export const factTable = {
   launchImages,
   fetches,
   inUse,
+  ipv6OnlyPorts,
   iptables,
   openvswitch,
   systemd,

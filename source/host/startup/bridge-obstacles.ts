@@ -4,7 +4,7 @@ import { type HostFacts, isContainerRunning } from '../host-facts.ts';
 import { FROM_VARIABLE } from './container-launch.ts';
 import { isOn, runningOptions } from './launch-obstacles.ts';
 import { nextLaunch } from './next-launch.ts';
-import { fatalObstacle, type Obstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, uncheckedObstacle } from './obstacle.ts';
 import { launchOption, launchVariable } from './startup.ts';
 
 // Weave's bridge outlives a stop, and the router exits unless it has the type that its options ask for. Without
@@ -99,3 +99,22 @@ export const fallbackObstacle = (facts: HostFacts): Obstacle | null =>
         msg`Install that module, so that modprobe openvswitch works. Or let all peers use sleeve: ${SET_NO_FASTDP}.`,
       )
     : null;
+
+/** Returns an obstacle if the modules of the kernel don't tell whether a first start gets the bridge that it asks for. */
+export function modulesObstacle(facts: HostFacts): Obstacle | null {
+  const { openvswitch } = facts;
+  if (typeInFiles(facts) === 'bridge') return null;
+  if (knownValue(openvswitch) === 'deleted')
+    return fatalObstacle(
+      (on) =>
+        msg`The modules of the running kernel are gone from ${on}, as after an update, so weave can't load openvswitch.`,
+      'Reboot the host into its new kernel first.',
+    );
+  if (openvswitch.known || openvswitch.reason === 'unasked') return null;
+  const where = openvswitch.reason === 'no-modules' ? 'on the machine that runs the container' : 'there';
+  return uncheckedObstacle(
+    (on) =>
+      msg`Whether the kernel of ${on} has openvswitch is not known, because ${openvswitch.because}. Without it, weave would start there only once after each boot.`,
+    `To be sure, run modprobe openvswitch ${where}.`,
+  );
+}

@@ -12,7 +12,13 @@ import {
   ON_DOCKER_BRIDGE,
   runningOptions,
 } from './launch-obstacles.ts';
-import { fatalObstacle, type Obstacle, type ObstacleResult, possibleObstacle } from './obstacle.ts';
+import {
+  fatalObstacle,
+  type Obstacle,
+  type ObstacleResult,
+  possibleObstacle,
+  uncheckedObstacle,
+} from './obstacle.ts';
 
 // Finds two obstacles, or reasons why weave would not start: a port in use, and an error at its last start.
 
@@ -26,12 +32,15 @@ const portsToOpen = (facts: HostFacts, { status }: ContainerFacts): readonly Lis
   );
 };
 
+const describePorts = (ports: readonly Listener[]): string =>
+  `port ${listNames(ports.map(({ port }) => port))}, which weave needs for ${listNames([...new Set(ports.map(({ use }) => use))])}`;
+
 /**
  * Returns an obstacle if another program has a port that weave needs.
  * The same port on another address is harmless, such as systemd-resolved on 127.0.0.53:53.
  */
 export const portObstacle = (facts: HostFacts): ObstacleResult => {
-  const { unit, container } = facts;
+  const { unit, container, ipv6OnlyPorts } = facts;
   const inUse = knownValue(facts.inUse);
   if (!container.known || !inUse) {
     const reason = whyUnknown(facts, container.known ? facts.inUse : container);
@@ -41,20 +50,31 @@ export const portObstacle = (facts: HostFacts): ObstacleResult => {
   if (unit.known && unit.value.sub.startsWith('start'))
     return { subject: 'ports', ...unsupported('weave is just starting') };
   const bridgeAddress = inUse.linkAddresses.get(nextOptions(facts)('docker-bridge') ?? '');
-  const taken = portsToOpen(facts, container.value).filter(({ port, host }) => {
+  const needed = portsToOpen(facts, container.value);
+  const hasSocket = (port: string, matches: (address: string) => boolean) =>
+    inUse.sockets.some(
+      (socket) => socket.port === port && socket.address !== null && matches(socket.address),
+    );
+  const taken = needed.filter(({ port, host }) => {
     const wanted = host === ON_DOCKER_BRIDGE ? bridgeAddress : host;
-    return inUse.sockets.some((socket) => {
-      if (socket.port !== port || socket.address === null) return false;
-      return host === '' || socket.address === '0.0.0.0' || socket.address === wanted;
-    });
+    const takesIpv4 = ipv6OnlyPorts.known && !ipv6OnlyPorts.value.includes(port);
+    return hasSocket(port, (address) =>
+      address === '::' ? takesIpv4 : host === '' || address === '0.0.0.0' || address === wanted,
+    );
   });
-  if (taken.length === 0) return null;
-  const ports = listNames(taken.map(({ port }) => port));
-  const uses = listNames([...new Set(taken.map(({ use }) => use))]);
-  return fatalObstacle(
+  if (taken.length > 0)
+    return fatalObstacle(
+      (on) => msg`Weave can't start on ${on}: another program has ${describePorts(taken)}.`,
+      'Stop that program, or bind it to another address. ss -lntup there names it.',
+    );
+  const onAllOfIpv6 = needed.filter(({ port }) => hasSocket(port, (address) => address === '::'));
+  if (ipv6OnlyPorts.known || onAllOfIpv6.length === 0) return null;
+  return uncheckedObstacle(
     (on) =>
-      msg`Weave can't start on ${on}: another program has port ${ports}, which weave needs for ${uses}.`,
-    'Stop that program, or bind it to another address. ss -lntup there names it.',
+      msg`Another program on ${on} listens for IPv6 on ${describePorts(onAllOfIpv6)}. Whether it takes IPv4, too, is not known, because ${ipv6OnlyPorts.because}.`,
+    ipv6OnlyPorts.reason === 'would-load'
+      ? 'The change checks that before its first step.'
+      : "If it does, weave can't start. Check the settings of that program.",
   );
 };
 

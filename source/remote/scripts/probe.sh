@@ -15,6 +15,7 @@
 #              ssh       the addresses at both ends of this SSH connection
 #              job       the record of the last restart that the host ran by itself
 #              files     less, for checks of files: no firewall, containers, leftovers or disks
+#              modules   may load the kernel modules by which ss reads sockets
 #              spare     with `files`: no call of a Docker that systemd would start again if it were stopped just then
 #              upgrade, packages, applications, sockets, ready, placement  see probe-extended.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks

@@ -80,6 +80,7 @@ export const startInspector = (
       saved,
       view: session.snapshot().view,
       isVerifying: phases[at]?.phase === 'running' || phases[at]?.phase === 'verifying',
+      isStarted: changing !== null,
     });
   };
 

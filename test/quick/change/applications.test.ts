@@ -158,7 +158,18 @@ describe('the plan', () => {
       'clients that could not be read',
       restart,
       [weave(), '! proxy-clients no-tool ss'],
-      /Not checked on h2: clients of weave's proxy/,
+      /warning: Which programs use weave's proxy on h2 is not known, because this host has no ss/,
+    ],
+    [
+      'the likely clients, and that there may be others',
+      restart,
+      [
+        weave(),
+        unit('till.service'),
+        '! proxy-clients would-load unix_diag',
+        'likely-proxy-client till.service 7 docker',
+      ],
+      /Not checked on h2: clients of weave's proxy.*Disconnects till.service/s,
     ],
     [
       'a target that starts a removed peer',

@@ -112,7 +112,7 @@ it.each<[string, ProbeOptions, ProbeOptions, boolean]>([
 describe('a peer that only gets a new list', () => {
   it.each([
     ['add-peer', 3, ['upgrade', 'files', 'files', '-']],
-    ['remove-peer', 2, ['ssh,applications', 'files', 'files', 'files', '-']],
+    ['remove-peer', 2, ['ssh,applications,modules', 'files', 'files', 'files', '-']],
   ] as const)(
     'is read whole only at both ends of %s, and has two traffic tests',
     async (kind, index, extras) => {

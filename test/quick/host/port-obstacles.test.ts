@@ -1,5 +1,4 @@
-import { expect, it } from 'vitest';
-import { UNREPORTED } from '../../../source/host/facts/known.ts';
+import { assert, expect, it } from 'vitest';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { connectionLimit } from '../../../source/host/startup/connection-limit.ts';
@@ -9,29 +8,37 @@ import { factsOf, unitOf } from '../../support/cluster/world.ts';
 
 const ANY6 = '0'.repeat(32);
 
-const inUse = (lines: readonly string[]) => {
+const portFacts = (lines: readonly string[]) => {
   const fields = [
     'ports-known yes',
     'address 3: docker0    inet 172.17.0.1/16 scope global docker0',
     ...lines,
   ];
-  const read = readHostFacts([HOST_BEGIN, ...fields.map((line) => `= ${line}`), HOST_END, ''].join('\n'));
-  return read.kind === 'facts' ? read.facts.inUse : UNREPORTED;
+  const printed = fields.map((line) => (line.startsWith('!') ? line : `= ${line}`));
+  const read = readHostFacts([HOST_BEGIN, ...printed, HOST_END, ''].join('\n'));
+  assert(read.kind === 'facts');
+  const { inUse, ipv6OnlyPorts } = read.facts;
+  return { inUse, ipv6OnlyPorts };
 };
 
+const NO_SS = '! single-stack no-tool ss';
+
 it.each([
-  ['port 53 on all addresses', 'exited', ['port-in-use udp 0035 00000000'], true],
-  ["port 53 on Docker's bridge", 'absent', ['port-in-use tcp 0035 010011AC'], true],
-  ['systemd-resolved on 127.0.0.53', 'exited', ['port-in-use udp 0035 3500007F'], false],
-  ['port 53 for IPv4 and IPv6', 'exited', [`port-in-use tcp 0035 ${ANY6}`], true],
-  ['port 53 only for IPv6', 'exited', [`port-in-use tcp 0035 ${ANY6}`, 'single-stack 53/tcp'], false],
-  ['the port of the peers on one address', 'exited', ['port-in-use tcp 1A7F 0100007F'], true],
-  ['the control port', 'exited', ['port-in-use tcp 1A80 0100007F'], true],
-  ["the kernel's port of fast datapath", 'exited', ['port-in-use udp 1A80 00000000'], false],
-  ['the ports of the running weave', 'running', ['port-in-use udp 0035 010011AC'], false],
-])('judges whether weave can start beside %s', (_, status, lines, isBlocked) => {
-  const facts = factsOf('h1', { container: known(containerFacts({ status })), inUse: inUse(lines) });
-  expect(portObstacle(facts) !== null).toBe(isBlocked);
+  ['port 53 on all addresses', 'exited', ['port-in-use udp 0035 00000000'], 'fatal'],
+  ["port 53 on Docker's bridge", 'absent', ['port-in-use tcp 0035 010011AC'], 'fatal'],
+  ['systemd-resolved on 127.0.0.53', 'exited', ['port-in-use udp 0035 3500007F'], null],
+  ['port 53 for IPv4 and IPv6', 'exited', [`port-in-use tcp 0035 ${ANY6}`], 'fatal'],
+  ['port 53 only for IPv6', 'exited', [`port-in-use tcp 0035 ${ANY6}`, 'single-stack 53/tcp'], null],
+  ['port 53 for IPv6, and perhaps for IPv4', 'exited', [`port-in-use tcp 0035 ${ANY6}`, NO_SS], 'unchecked'],
+  ['another port of that kind', 'exited', [`port-in-use tcp 0016 ${ANY6}`, NO_SS], null],
+  ['port 53 for IPv4, on a host without ss', 'exited', ['port-in-use tcp 0035 00000000', NO_SS], 'fatal'],
+  ['the port of the peers on one address', 'exited', ['port-in-use tcp 1A7F 0100007F'], 'fatal'],
+  ['the control port', 'exited', ['port-in-use tcp 1A80 0100007F'], 'fatal'],
+  ["the kernel's port of fast datapath", 'exited', ['port-in-use udp 1A80 00000000'], null],
+  ['the ports of the running weave', 'running', ['port-in-use udp 0035 010011AC'], null],
+])('judges whether weave can start beside %s', (_, status, lines, weight) => {
+  const facts = factsOf('h1', { container: known(containerFacts({ status })), ...portFacts(lines) });
+  expect(portObstacle(facts)).toEqual(weight && expect.objectContaining({ weight }));
 });
 
 it.each([

@@ -255,5 +255,5 @@ it.each([
 
 it.each(['u_str ESTAB', 'u_strESTAB'])('finds the client of the proxy if ss prints %s', (kind) => {
   const ss = `ss() { printf '${kind} 0 0 %s\\n' '/run/weave/weave.sock 1 * 2 pid=5' '* 2 * 1 pid=7'; }`;
-  expect(inProbe(`${ss}; list_proxy_clients`)).toBe('7\n');
+  expect(inProbe(`${ss}; list_socket_clients`)).toBe('7\n');
 });

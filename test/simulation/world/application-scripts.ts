@@ -1,4 +1,6 @@
+import { type DiagModule, PORT_MODULES } from '../../../source/demo/machine/kernel.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { proxyClients } from '../../../source/demo/machine/service.ts';
 import { result } from '../../../source/demo/programs/command.ts';
 import { listContainers } from '../../../source/demo/programs/docker-containers.ts';
 import { containerStateLine, findService } from '../../../source/demo/programs/services.ts';
@@ -8,7 +10,28 @@ import { exitLines, findDockerContainer } from './docker.ts';
 import { call, linesOf, type Script } from './programs.ts';
 import { activeStateOf, withTransition } from './units.ts';
 
-/** Returns the lines that `probe/applications.sh` prints, without their `= `. */
+/** Models a call of `ss` behind `must_not_load`: returns why the field is unknown, or else loads the modules. */
+function loadOrRefuse({ kernel }: Machine, extras: string, field: string, modules: readonly DiagModule[]) {
+  const missing = modules.find((name) => !kernel.loaded.has(name));
+  if (missing && !extras.includes('modules')) return `! ${field} would-load ${missing}\n`;
+  if (missing) kernel.load(modules);
+  return null;
+}
+
+/** Prints what `emit_single_stack` does. */
+export const singleStackLines = (machine: Machine, extras: string): string =>
+  loadOrRefuse(machine, extras, 'single-stack', PORT_MODULES) ?? '= single-stack 22/tcp\n';
+
+/** Prints what `emit_clients` does. */
+export function clientLines(machine: Machine, extras: string): string {
+  const clients = proxyClients(machine.services);
+  const refusal = clients.length > 0 && loadOrRefuse(machine, extras, 'proxy-clients', ['unix_diag']);
+  const field = refusal ? 'likely-proxy-client' : 'proxy-client';
+  const lines = clients.map(({ unit, pid }) => `= ${field} ${unit} ${pid} docker\n`);
+  return [refusal || '= proxy-clients-known yes\n', ...lines].join('');
+}
+
+/** Returns the other lines that `probe/applications.sh` prints, without their `= `. */
 export async function applicationFields(machine: Machine, stateDir = ''): Promise<readonly string[]> {
   const { services, files, unitName, enabled, dockerRuns } = machine;
   const units = [unitName, ...services.map(({ unit }) => unit)];
@@ -23,7 +46,6 @@ export async function applicationFields(machine: Machine, stateDir = ''): Promis
   );
   const ownerOf = (name: string) => services.find(({ containerName }) => containerName === name)?.unit ?? '-';
   return [
-    'proxy-clients-known yes',
     ...linesOf(files.read(`${stateDir}/applications`)).map((line) => `kept-application ${line}`),
     ...linesOf(files.read(`${stateDir}/units`)).map((line) => `kept-unit ${line}`),
     ...(enabled ? ['enabled-by multi-user.target'] : []),

@@ -4,7 +4,7 @@ import { exampleLines } from '../../support/cluster/example-facts.ts';
 /** The facts that `host-script.ts` works out from the simulated host. */
 const modelled =
   `container docker leftovers containers routes addresses disk shortages clock reclaimed changes firewall
-  bridge conntrack leftBridge containerNames scriptVersion running images inUse iptables openvswitch systemd trial upgrade sshPath
+  bridge conntrack leftBridge containerNames scriptVersion running images inUse ipv6OnlyPorts iptables openvswitch systemd trial upgrade sshPath
   keptAdditions job applications debt hooks ready`.split(/\s+/);
 
 export const isModelled = (name: FactName): boolean => modelled.includes(name);

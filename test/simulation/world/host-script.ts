@@ -7,7 +7,7 @@ import { JOB_NAME } from '../../../source/remote/job.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { LockPeer } from '../../support/lock/lock-peer.ts';
-import { applicationFields } from './application-scripts.ts';
+import { applicationFields, clientLines, singleStackLines } from './application-scripts.ts';
 import { bridgeFields } from './bridge-script.ts';
 import { exampleAnswers } from './example-answers.ts';
 import { modeOf } from './files.ts';
@@ -135,6 +135,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
   if (/launch|starts/.test(deep)) {
     out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
     if (runningWeaver(machine.host)) out += is('port-in-use', 'udp 0035 010011AC');
+    out += is('port-in-use', `tcp 0016 ${'0'.repeat(32)}`) + singleStackLines(machine, deep);
   }
   if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${login ?? machine.host.address} 22`);
   if (/starts/.test(deep)) out += flag('openvswitch', machine.host.defaultMtu !== SLEEVE_MTU);
@@ -191,6 +192,7 @@ export const hostScript = async (
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
     machine.dockerRuns ? '' : '! container docker-stopped\n',
+    wantsApplications ? clientLines(machine, questions[0] ?? '') : '',
     wantsApplications && !machine.dockerRuns ? '! container-states failed docker\n' : '',
     isSpared ? `${is('docker-state', 'runs')}! container docker-spared\n` : '',
     container ? is('container', container) : '',

@@ -1,4 +1,6 @@
+import type { ApplicationFacts } from '../../../source/host/applications/application-facts.ts';
 import { type Fact, readFact } from '../../../source/host/facts/fact.ts';
+import type { Known } from '../../../source/host/facts/known.ts';
 import { allFacts, factTable } from '../../../source/host/facts/table.ts';
 import { HOST_END, ProbeFields } from '../../../source/host/probe-fields.ts';
 
@@ -75,13 +77,26 @@ const SETUP_FIELDS = `uid unit unit-read unit-line unit-source unit-digest file 
   container-arguments running-password-digest resolved|unresolved`.split(/\s+/);
 
 /** Hides a fact as the probe does if its program fails. */
-export const failureOf =
-  (fact: Fact<unknown>): Hiding =>
-  (output) =>
-    without(fieldsOf(fact))(output).replace(
-      HOST_END,
-      `! ${Object.keys(fact.fields)[0]} failed a program\n$&`,
-    );
+export const failureOf = (fact: Fact<unknown>): Hiding => failureIn(fieldsOf(fact));
+
+/** The first of the fields gets the reason. */
+function failureIn(fields: string): Hiding {
+  return (output) =>
+    without(fields)(output).replace(HOST_END, `! ${fields.split('|')[0]} failed a program\n$&`);
+}
+
+type KnownPart = {
+  [Name in keyof ApplicationFacts]: ApplicationFacts[Name] extends Known<unknown> ? Name : never;
+}[keyof ApplicationFacts];
+
+/** The same for each part of the fact `applications` that can be unknown by itself. */
+export const partFailures: Readonly<Record<KnownPart, Hiding>> = {
+  graph: failureIn('related-units|related-unit'),
+  proxyClients: failureIn('proxy-clients|proxy-clients-known|proxy-client|likely-proxy-client'),
+  containers: failureIn('container-states|container-state|container-traits'),
+  kept: failureIn('kept-unit'),
+  keptLists: failureIn('kept-application'),
+};
 
 /** All ways to hide a fact, by name. */
 export const hidings: Readonly<Record<string, Hiding>> = {

@@ -230,20 +230,24 @@ it.each([
   expect(existsSync(join(host.folder, 'called'))).toBe(false);
 });
 
-it.each([
+it.each<[string, string[], string, number]>([
   ['is on disk', ['proc/modules'], 'nf_tables', 0],
   ['is loaded', ['proc/modules', 'sys/module/nf_tables/refcnt'], 'nf_tables', 1],
   ['is built in', ['proc/modules'], 'unix_diag', 1],
   ['no kernel can load', [], 'nf_tables', 1],
+  ['may be outside of a container', ['proc/modules', 'run/container'], 'unix_diag', 0],
+  ['is built into the kernel of a container', ['proc/modules', 'run/container'], 'tcp_diag', 1],
 ])('would_load knows a module that %s', (_, files, module, status) => {
   const host = stubHost({});
   onTestFinished(host.remove);
   for (const file of files) host.write(file, '');
   host.write('proc/version', 'Linux version 6.1.0-9 (builder)\n');
-  host.write(
-    'lib/modules/6.1.0-9/modules.dep',
-    'kernel/net/netfilter/nf_tables.ko.xz: kernel/lib/crc.ko.xz\n',
-  );
+  host.write('proc/kallsyms', '0 t tcp_diag_dump\n');
+  if (!files.includes('run/container'))
+    host.write(
+      'lib/modules/6.1.0-9/modules.dep',
+      'kernel/net/netfilter/nf_tables.ko.xz: kernel/lib/crc.ko.xz\n',
+    );
   const library = assembleScript(readFileSync('source/remote/scripts/lib/modules.sh', 'utf8'), {});
   const command = reads('probe', `${library}would_load "$@"`, [join(host.folder, 'proc'), module], 1000);
   expect(host.run(command).status).toBe(status);

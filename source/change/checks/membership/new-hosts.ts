@@ -233,8 +233,7 @@ export const readyForWeave = (
   noLeftovers(hosts, members),
   hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, copySource, members.length > 0 ? undefined : CREATE_WITH_NEWER_WEAVE),
-  // A new cluster gets the setting that its kernels need.
-  ...(members.length > 0 ? [canMakeBridge(hosts, copySource)] : []),
+  canMakeBridge(hosts, copySource, { isNewCluster: members.length === 0 }),
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
   connectionLimitAllows(hosts, members, copySource),

@@ -3,10 +3,12 @@ import { type Message, msg } from '../../../base/text/message.ts';
 import { addressHolders } from '../../../cluster/address-holders.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
+import { gapIn } from '../../../host/facts/fact-gaps.ts';
 import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
+import { uncheckedFor } from '../merge-results.ts';
 import { block, type CheckIssue } from '../result.ts';
 
 /** Returns the addresses in the weave network among those of a host's SSH connection and of its jump hosts. */
@@ -43,7 +45,12 @@ export function sshAvoidsWeave(
       );
       return hop === undefined ? [] : { id: host.address, hop };
     });
-    if (found.length === 0) return null;
+    const gaps = hosts.flatMap(({ address: host }) => {
+      const { facts } = lookUpHost(context, host);
+      const gap = facts && gapIn(facts, 'sshPath');
+      return gap ? { ...gap, host } : [];
+    });
+    if (found.length === 0) return uncheckedFor(gaps);
     const advice =
       'While weave is down, nobody can get in that way to repair it. Connect by an address outside of weave.';
     return level(

@@ -4,7 +4,11 @@ import { hasFastdp } from '../../../cluster/transport.ts';
 import { gapIn } from '../../../host/facts/fact-gaps.ts';
 import { isContainerRunning } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { bridgeTypeObstacle, fallbackObstacle } from '../../../host/startup/bridge-obstacles.ts';
+import {
+  bridgeTypeObstacle,
+  fallbackObstacle,
+  modulesObstacle,
+} from '../../../host/startup/bridge-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
 import { type Check, checkOn, predictable } from '../check.ts';
 import { hostsWhere, lookUpHost, readableHosts } from '../host-lookup.ts';
@@ -30,14 +34,19 @@ export const bridgeFits = (ids: readonly HostAddress[]): Check => ({
   isQuiet: true,
 });
 
-/** Checks that new hosts can make the bridge that the copied files ask for. */
-export const canMakeBridge = (ids: readonly HostAddress[], copySource: CopySourceLookup): Check => ({
+/** Checks that new hosts can make the bridge that the copied files ask for. A new cluster gets the setting that its kernels need. */
+export const canMakeBridge = (
+  ids: readonly HostAddress[],
+  copySource: CopySourceLookup,
+  { isNewCluster }: { readonly isNewCluster: boolean },
+): Check => ({
   ...obstacleCheck(
     'openvswitch',
     'Weave can make its bridge',
-    (facts) => fallbackObstacle(facts) ?? gapIn(facts, 'openvswitch'),
+    (facts) => modulesObstacle(facts) ?? (isNewCluster ? null : fallbackObstacle(facts)),
   )(ids, copySource),
   isQuiet: true,
+  onlyInPlan: true,
 });
 
 /** Warns if the files of `from` ask for another bridge than hosts have, whose own files fit. */

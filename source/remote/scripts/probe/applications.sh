@@ -5,38 +5,69 @@
 
 applications_awk=$(cat ./probe/applications.awk)
 
-# Whether weave's proxy certainly has no client. That spares `ss` its search through all open files.
-is_proxy_idle() {
+# Whether the socket file of weave's proxy certainly has no client. That spares `ss` its search through all open files.
+is_proxy_socket_idle() {
   # 03 is the state of a connected socket.
   grep -qs ' 03 .*/weave/weave\.sock$' "$root/proc/net/unix"
-  [ $? = 1 ] && ! contains "$config" tcp://
+  [ $? = 1 ]
 }
 
-# Prints `PID` for each process that is connected to weave's proxy. Fails if that can't be known.
-list_proxy_clients() {
-  sockets=$($sudo $long_timeout ss -xnp) || return
+# Prints `PID` for each process that is connected to that socket. Fails with 3 if the kernel doesn't tell.
+list_socket_clients() {
+  sockets=$($sudo $long_timeout ss -xnp) || return 1
   # A line is `KIND STATE QUEUE QUEUE PATH INODE * PEER-INODE USERS`. Only the server's end has the path.
-  # iproute2 4.15 to 4.19 may join the first two words.
+  # iproute2 4.15 to 4.19 may join the first two words. Without unix_diag, ss silently gives 0 as every peer.
   printf '%s\n' "$sockets" | awk '
     { sub(/^u_(str|dgr|seq)/, "& ") }
-    $5 ~ /\/weave\/weave\.sock$/ { is_client[$8] = 1 }
+    $5 ~ /\/weave\/weave\.sock$/ { is_client[$8] = is_connected = 1 }
+    $8 + 0 > 0 { has_peers = 1 }
     match($0, /pid=[0-9]+/) { pid[$6] = substr($0, RSTART + 4, RLENGTH - 4) }
-    END { for (inode in is_client) if (inode in pid) print pid[inode] }'
+    END { if (is_connected && !has_peers) exit 3; for (inode in is_client) if (inode in pid) print pid[inode] }'
+}
+
+# Prints the same for the TCP ports of the proxy.
+list_port_clients() {
   for word in $config; do
     case $word in *tcp://*:[0-9]*) ;; *) continue ;; esac
     # With this variable, ss reads /proc and loads no kernel module.
-    $sudo $long_timeout env PROC_NET_TCP=/proc/net/tcp ss -tnp | awk -v port=":${word##*:}$" '
+    sockets=$($sudo $long_timeout env PROC_NET_TCP=/proc/net/tcp ss -tnp) || return 1
+    printf '%s\n' "$sockets" | awk -v port=":${word##*:}$" '
       $4 ~ port && /"weaver"/ { sub(/.*:/, "", $5); is_client[$5] = 1; next }
       $5 ~ port && match($0, /pid=[0-9]+/) { found = substr($0, RSTART + 4, RLENGTH - 4); sub(/.*:/, "", $4); pid[$4] = found }
-      END { for (from in is_client) if (from in pid) print pid[from] }'
+      END { for (from in is_client) if (from in pid) print pid[from] }' || return 1
   done
 }
 
-# Prints the pids of Docker's clients.
-list_docker_clients() {
+# Sets $pids to the clients of the proxy. Otherwise it prints why they are not known, and fails.
+read_proxy_clients() {
+  pids=
+  if is_proxy_socket_idle; then is_idle=yes; else is_idle=; fi
+  if [ -n "$is_idle" ] && ! contains "$config" tcp://; then return 0; fi
+  has ss || { emit_unknown proxy-clients no-tool ss; return 1; }
+  [ "$uid" = 0 ] || [ -n "$sudo" ] || { emit_unknown proxy-clients needs-root; return 1; }
+  pids=$(list_port_clients) || { emit_unknown proxy-clients failed ss; return 1; }
+  [ -z "$is_idle" ] || return 0
+  if must_not_load unix_diag; then emit_unknown proxy-clients would-load "$module"; return 1; fi
+  pids="$pids $(list_socket_clients)"
+  case $? in 0) return 0 ;; 3) emit_unknown proxy-clients no-diag ;; *) emit_unknown proxy-clients failed ss ;; esac
+  return 1
+}
+
+# list_processes FILE OPTION...: prints the pids in whose FILE of /proc grep finds a match.
+list_processes() {
   set +f
-  $sudo grep -lsxE 'docker(-compose|-current)?' /dev/null "$root"/proc/[0-9]*/comm | sed 's|/comm$||; s|.*/||'
+  set -- "$@" /dev/null "$root"/proc/[0-9]*/"$1"
   set -f
+  shift
+  $sudo $long_timeout grep -ls "$@" | sed 's|/[a-z]*$||; s|.*/||'
+}
+
+# Prints the pids of the processes whose arguments or variables name an address of the proxy.
+list_likely_clients() {
+  addresses='/weave/weave\.sock'
+  for word in $config; do case $word in *tcp://*:[0-9]*) addresses="$addresses|tcp://[][a-z0-9.:]*:${word##*:}" ;; esac; done
+  list_processes cmdline -E "$addresses"
+  list_processes environ -E "$addresses"
 }
 
 # find_service PID: sets $service to the system service of a process. Those that run other people's commands don't count.
@@ -110,24 +141,29 @@ emit_unit_error() {
   case $line in '' | *"${password:-$nl}"*) ;; *) emit unit-error "$1 $line" ;; esac
 }
 
-# Prints the clients of the proxy. Sets $services to their units and those of Docker's clients, and $commands to a line
-# `UNIT ARGUMENT...` for each of the latter.
+# emit_client FIELD PID: prints a process with the $service that find_service has set, and adds that to $services.
+emit_client() {
+  program=$($sudo cat "$root/proc/$2/comm") || return
+  services="$services $service"
+  emit "$1" "${service:--} $2 ${program%%"$nl"*}"
+}
+
+# Prints the clients of the proxy, or else the likely ones. Sets $services to their units and those of Docker's clients,
+# and $commands to a line `UNIT ARGUMENT...` for each of the latter.
 emit_clients() {
   services= commands=
-  if is_proxy_idle; then emit proxy-clients-known yes
-  elif ! has ss; then emit_unknown proxy-clients no-tool ss
-  elif [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown proxy-clients needs-root
-  elif would_load "$root/proc" unix_diag; then emit_unknown proxy-clients would-load "$module"
-  elif pids=$(list_proxy_clients); then
+  docker_pids=$(list_processes comm -xE 'docker(-compose|-current)?')
+  if read_proxy_clients; then
     emit proxy-clients-known yes
-    for pid in $pids; do
-      program=$($sudo cat "$root/proc/$pid/comm") || continue
+    for pid in $pids; do find_service "$pid"; emit_client proxy-client "$pid"; done
+  else
+    for pid in $pids $(list_likely_clients | sort -un | head -n 200); do
       find_service "$pid"
-      services="$services $service"
-      emit proxy-client "${service:--} $pid ${program%%"$nl"*}"
+      # All that a person starts after `eval $(weave env)` has the variable, and weave's router has the argument.
+      if [ -n "$service" ] || contains "$nl$docker_pids$nl" "$nl$pid$nl"; then emit_client likely-proxy-client "$pid"; fi
     done
-  else emit_unknown proxy-clients failed ss; fi
-  for pid in $(list_docker_clients); do
+  fi
+  for pid in $docker_pids; do
     find_service "$pid"
     [ -n "$service" ] && [ "$service" != "$unit" ] || continue
     services="$services $service"

@@ -33,6 +33,9 @@ is_for_change() { [ -n "$extras" ]; }
 . ./lib/uptime.sh
 . ./lib/modules.sh
 
+# must_not_load MODULE...: whether a reading would load one of these, which only that of a started change may. Sets $module.
+must_not_load() { ! wants modules && would_load "$root/proc" "$@"; }
+
 # Sets $uid, and $pace to the hundredths of a second that `id` takes to run. That measures how slow the host is.
 # A slow run is repeated, and the fastest of three counts.
 pace=999999

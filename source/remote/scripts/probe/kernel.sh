@@ -15,20 +15,42 @@ emit_iptables() {
   esac
 }
 
-# Prints whether the kernel has openvswitch, without loading it. It is silent where there is no telling.
+is_container() {
+  [ -e "$root/run/systemd/container" ] || [ -e "$root/.dockerenv" ] || $sudo grep -qs container= "$root/proc/1/environ"
+}
+
+# Whether another kernel has what the running one lacks in $modules. Debian's removal leaves modules.dep behind.
+are_modules_deleted() {
+  for part in modules.dep kernel; do
+    set +f
+    set -- "${modules%/*}"/*/$part
+    set -f
+    if [ ! -e "$modules/$part" ] && [ -e "$1" ]; then return 0; fi
+  done
+  return 1
+}
+
+# Prints whether the kernel has openvswitch, without loading it: yes, no, or `deleted` if an update has taken the modules.
 emit_openvswitch() {
-  [ -d "$root/sys/module" ] || return 0
   if [ -d "$root/sys/module/openvswitch" ]; then emit openvswitch yes; return; fi
-  modules=$root/lib/modules/$(uname -r)
+  modules=
+  if find_modules "$root/proc" && ! is_container && are_modules_deleted; then answer=deleted
   # A dry run follows the site's rules. One that turns a module off reads `install openvswitch /bin/false`.
-  if steps=$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v openvswitch); then
+  elif steps=$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v openvswitch); then
     case $steps in *'install '*false* | *'install '*true*) answer=no ;; *) answer=yes ;; esac
     if read_first_line "$root/proc/sys/kernel/modules_disabled" && [ "$line" = 1 ] && [ -n "$steps" ]; then answer=no; fi
     emit openvswitch $answer
-  elif grep -qs /openvswitch.ko "$modules/modules.dep" "$modules/modules.builtin"; then emit openvswitch yes
-  else
-    # It may be built into a kernel that has no folder of modules.
-    grep -q ' ovs_dp_' "$root/proc/kallsyms"
-    case $? in 0) emit openvswitch yes ;; 1) emit openvswitch no ;; *) [ ! -d "$modules" ] || emit openvswitch no ;; esac
-  fi
+    return
+  elif [ -n "$modules" ] && [ -r "$modules/modules.dep" ]; then
+    if grep -qs /openvswitch.ko "$modules/modules.dep" "$modules/modules.builtin"; then answer=yes; else answer=no; fi
+  elif [ -n "$modules" ]; then answer=outside
+  elif lacks_symbol "$root/proc" ovs_dp_; then answer=no
+  else answer=hidden; fi
+  # It may be built in.
+  if [ $answer != yes ] && grep -qs ' ovs_dp_' "$root/proc/kallsyms"; then answer=yes; fi
+  case $answer in
+  outside) emit_unknown openvswitch no-modules ;;
+  hidden) emit_unknown openvswitch empty /proc/kallsyms ;;
+  *) emit openvswitch $answer ;;
+  esac
 }

@@ -15,8 +15,19 @@ emit_ports_in_use() {
   awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
     print "= port-in-use", protocol, end[2], end[1] }' "$@" || return
   emit ports-known yes
-  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss shows `v6only:1` if not.
-  # Example: `tcp` in field 1 and `[::]:6783` in field 5 become `= single-stack 6783/tcp`.
-  [ ! -r "$root/proc/net/tcp6" ] || would_load "$root/proc" inet_diag tcp_diag udp_diag || $timeout ss -6lntue |
-    awk '/v6only:1/ && sub(/^.?::.?:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }'
+  if grep -qsE '^ *[0-9]+: 0{32}:' "$root/proc/net/tcp6" "$root/proc/net/udp6"; then emit_single_stack; fi
+}
+
+# Prints the ports whose socket for all IPv6 addresses takes no IPv4. The tables of /proc don't tell, but ss does.
+emit_single_stack() {
+  has ss || { emit_unknown single-stack no-tool ss; return; }
+  if must_not_load inet_diag tcp_diag udp_diag; then emit_unknown single-stack would-load "$module"; return; fi
+  sockets=$($timeout ss -6lntue) || { emit_unknown single-stack failed ss; return; }
+  # Example: `tcp` in field 1, `[::]:6783` in field 5 and `v6only:1` become `= single-stack 6783/tcp`.
+  # Without its modules, ss silently reads /proc, and prints no `v6only`.
+  printf '%s\n' "$sockets" | awk '
+    $5 !~ /^(\*|\[::\]|::)[%:]/ { next }
+    !/v6only:/ { is_unanswered = 1 }
+    /v6only:1/ && sub(/.*:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }
+    END { exit is_unanswered }' || emit_unknown single-stack no-diag
 }
