@@ -84,7 +84,7 @@ export function parseHookRuns(lines: readonly string[]): readonly HookRun[] {
       const ending = describeReason('command', text) ?? '';
       runs.push({
         name,
-        hasPassed: word === 'hook-passed',
+        hasPassed: word === 'hook-passed' || word === 'hook-interrupted',
         ending,
         lastLines: output.slice(-MAX_LAST_LINES),
         ...(outputFile && { outputFile }),

@@ -96,6 +96,7 @@ export const REASONS = {
     'hook-output': 'The host has kept the output of a hook.',
     'hook-begins': 'The hook %s:',
     'hook-passed': 'It has passed.',
+    'hook-interrupted': 'It was killed, because the change stopped waiting for it.',
     'hook-failed': 'It ended with exit code %s.',
     'hook-killed': 'It was killed at its time limit of %s seconds.',
     'hook-unheard': 'Its exit code was lost, perhaps in an endless line of output.',

@@ -13,7 +13,7 @@ export const HOOK_TIME: Millis = 600_000;
 /** The time limit of `ready`, which is repeated. It runs within a reading, and that must stay fresh. */
 export const READY_TIME: Millis = 20_000;
 /** How long a host waits for weave and its units before after-start. */
-const RETURN_TIME: Millis = 180_000;
+export const RETURN_TIME: Millis = 180_000;
 /** The time for a hook, and for the script around it. */
 const RUN_TIME = HOOK_TIME + 30_000;
 
@@ -74,6 +74,9 @@ export const withHooksAround = (
   args: [...drainArguments(host, occasion, hooks), fate, inner.name, inner.script, ...inner.args],
   timeout: inner.timeout + (hooks.beforeStop === undefined ? 0 : RUN_TIME),
 });
+
+/** The input that ends a running before-stop. The host then counts as drained. */
+export const INTERRUPT_LINE = 'interrupt\n';
 
 /** Builds the command that runs before-stop. If no stop follows, the host runs after-start by itself. */
 export const drainCommand = (

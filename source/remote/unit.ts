@@ -45,8 +45,11 @@ export const unitEnable = systemctl('unit-enable', ['enable'], 30_000);
 /** Builds `systemctl start`, which takes about 2 s. */
 export const unitStart = systemctl('unit-start', ['start'], 300_000, PAST_START_LIMIT);
 
+/** The time limit of a restart, in ms. */
+export const RESTART_TIME = 300_000;
+
 /** Builds `systemctl restart`. Stop and start are one job of systemd, which ends it even if the connection breaks. */
-export const unitRestart = systemctl('unit-restart', ['restart'], 300_000, PAST_START_LIMIT);
+export const unitRestart = systemctl('unit-restart', ['restart'], RESTART_TIME, PAST_START_LIMIT);
 
 /** Builds `systemctl disable`: weave no longer starts at boot. A running weave keeps running. */
 export const unitDisable = systemctl('unit-disable', ['disable'], 30_000);

@@ -39,8 +39,8 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
   let { lock } = change.snapshot().run;
   let confirmedStep: string | null = null;
   if (!history.openedAt.has(turn.change.id)) history.openedAt.set(turn.change.id, history.now());
-  const noteAnswer = (key: 'a' | 's', texts: readonly string[]) =>
-    history.answers.push({ change: turn.change.id, key, at: history.now(), texts });
+  const noteAnswer = (key: 'a' | 's', texts: readonly string[], check?: string) =>
+    history.answers.push({ change: turn.change.id, key, at: history.now(), texts, check });
   const screen = () => {
     const { run, steps } = change.snapshot();
     return { run, steps, step: steps[run.at], phase: run.phases[run.at] };
@@ -137,6 +137,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
         partsOfResult(warning).flatMap((part) =>
           [part.because, ...(part.details ?? [])].map((one) => render(one)),
         ),
+        check,
       );
       log.say(`${turn.who} accepts: ${textOf(because)}`);
       change.send({ kind: 'acknowledged', check });

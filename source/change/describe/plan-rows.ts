@@ -1,4 +1,4 @@
-import { listHosts } from '../../base/text/formatting.ts';
+import { formatDuration, listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
 import { affectedBy } from '../affected/affected.ts';
@@ -6,6 +6,7 @@ import { affectedRows } from '../affected/describe.ts';
 import { applicationRows, forecastApplications } from '../applications/forecast.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { describeContainers } from '../checks/network/containers.ts';
+import { jointDrainIn } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
@@ -19,6 +20,14 @@ import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages
 
 /** Returns the rows about one subject; none if there is nothing to say. */
 type Subject = (run: Run, context: CheckContext) => readonly Row[];
+
+const jointDrain: Subject = (run) => {
+  const drain = jointDrainIn(run, allSteps(run));
+  if (drain === null) return [];
+  const who = drain.isWholeSite ? 'all hosts' : listHosts(drain.hosts);
+  const text = msg`at most ${formatDuration(drain.atMost)} from the first drain on: ${who}`;
+  return [{ label: 'Outage', text: () => text, explanation: 'Meanwhile none of them is in service.' }];
+};
 
 const outages: Subject = (run, context) =>
   plannedOutages(run, context).flatMap((outage): Row | readonly [] => {
@@ -67,7 +76,7 @@ const observers: Subject = ({ procedure: { steps, initialState, leftOutObservers
   }));
 
 /** The subjects, in the order of importance. */
-const SUBJECTS: readonly Subject[] = [outages, whoIsAffected, applications, hooks, observers];
+const SUBJECTS: readonly Subject[] = [jointDrain, outages, whoIsAffected, applications, hooks, observers];
 
 /** Returns the rows of a plan that say what will happen. */
 export function planRows(run: Run): readonly Row[] {

@@ -9,10 +9,11 @@ import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { attachedContainers, describeContainers } from '../checks/network/containers.ts';
 import { containersStoppingWithWeave } from '../checks/running.ts';
 import { isUnreachable } from '../engine/absence.ts';
-import { type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
+import { jointDrainIn, type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
+import { describeJointDrain } from '../hooks/joint-drain.ts';
 import { distinctNames } from '../row.ts';
 import { receivingHosts, type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
 
@@ -95,8 +96,8 @@ export function describeLoss(
 }
 
 /**
- * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
- * down already.
+ * Says whose containers these steps cut off, for how long, and whether their drain is an outage. Null if they take
+ * nothing away, as where weave is down already.
  */
 export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
   const { context } = run;
@@ -110,7 +111,9 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
     );
     return describeLoss(context, hosts, describeTimeWithout(run, context, { hosts, lasts }), names) ?? [];
   });
-  return losses.length === 0 ? null : joinMessages(losses);
+  const drain = jointDrainIn(run, steps);
+  const all = [...(drain ? [describeJointDrain(drain)] : []), ...losses];
+  return all.length === 0 ? null : joinMessages(all);
 };
 
 /** Says which containers a restart doesn't only cut off, but stops with their units. Null if there are none. */

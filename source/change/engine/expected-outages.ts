@@ -1,5 +1,6 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import { RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
+import { type JointDrain, jointDrainOf } from '../hooks/joint-drain.ts';
 import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
@@ -39,3 +40,7 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
   ];
   return outages.filter((outage) => outage.hosts.length > 0);
 };
+
+/** Returns the drain by which the outage of `steps` begins before their stop; null if they have none. */
+export const jointDrainIn = ({ context, procedure }: Run, steps: readonly Step[]): JointDrain | null =>
+  context && (steps.map((step) => jointDrainOf(step, context, procedure.hosts.length)).find(Boolean) ?? null);

@@ -15,7 +15,7 @@ import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { shownPath } from '../describe/effects.ts';
 import { expectedLines } from '../describe/expected.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
-import { outagesOf } from '../engine/expected-outages.ts';
+import { jointDrainIn, outagesOf } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, taskNumber } from '../engine/tasks.ts';
 import { fullTitle, hostName, runNames } from '../engine/titles.ts';
@@ -164,7 +164,14 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
     }),
     outages: tasks.flatMap((task) => {
       const step = taskNumber(tasks, task) ?? null;
-      return outagesOf(run, task.steps).map(({ hosts, lasts }) => ({ step, hosts: [...hosts], lasts }));
+      const joint = jointDrainIn(run, task.steps);
+      const drain = joint && { drain: { hosts: [...joint.hosts], atMost: joint.atMost / 1000 } };
+      return outagesOf(run, task.steps).map(({ hosts, lasts }) => ({
+        step,
+        hosts: [...hosts],
+        lasts,
+        ...drain,
+      }));
     }),
     ...affectedContent(affectedBy(run)),
     checks: checks.map((result) => checkContent(run, result)),

@@ -107,6 +107,13 @@ const outage = z.object({
   lasts: z
     .union([z.int(), z.enum(['until-started', 'for-good'])])
     .describe('A number is an estimate in seconds'),
+  drain: z
+    .object({
+      hosts: texts.describe('The hosts that are drained at once'),
+      atMost: z.int().describe('For how many seconds none of them may serve, if no check or step fails'),
+    })
+    .optional()
+    .describe('Set if the hook before-stop takes these hosts out of service before weave stops'),
 });
 
 /** The schema of a plan, and the source of schema/plan.schema.json. Fields may be added, but never removed. */

@@ -1,6 +1,7 @@
 import { finalRestoreSteps, withRestorePlan, withRestoreReads } from '../applications/steps.ts';
 import { watchedSite, withApplicationSurvey, withWaitForApplications } from '../applications/watch.ts';
 import { readsOn } from '../checks/check.ts';
+import { jointDrainChecks } from '../hooks/joint-drain.ts';
 import { withHookPlan } from '../hooks/plan.ts';
 import { withReadyHookAfter } from '../hooks/ready.ts';
 import { plannedHosts } from '../hooks/state.ts';
@@ -17,7 +18,7 @@ import { sshPathChecks } from './ssh-path.ts';
 function preCheckOf(declared: Step, scope: Scope): Step {
   let step = withRestorePlan(declared, scope);
   step = withHookPlan(step, scope, scope.traffic.joining);
-  step = alsoChecking(step, sshPathChecks(scope));
+  step = alsoChecking(step, [...sshPathChecks(scope), ...jointDrainChecks(scope)]);
   return withApplicationSurvey(step, scope);
 }
 

@@ -27,6 +27,8 @@ export type Change = { readonly id: string; readonly kind: string; readonly wish
 type Answer = {
   readonly change: string;
   readonly key: 'a' | 's';
+  /** The id of the check whose warning was accepted. */
+  readonly check?: string;
   readonly at: number;
   readonly texts: readonly string[];
 };

@@ -1,3 +1,4 @@
+import { JOINT_DRAIN_CHECK } from '../../../source/change/hooks/joint-drain.ts';
 import { isBroken } from '../hooks/faults.ts';
 import type { Log } from '../log.ts';
 import type { Event, Schedule, Verb } from '../schedule.ts';
@@ -45,6 +46,9 @@ function isCalm({ traits, events }: Schedule): boolean {
   return traits.includes('services') && events.every(isHarmless);
 }
 
+const hasVerb = ({ events }: Schedule, ...verbs: readonly Verb[]): boolean =>
+  events.some(({ verb }) => verbs.includes(verb));
+
 /** Returns the hooks that must pass before a host serves anybody. */
 const awaitedHooks = (host: Host): readonly string[] => [
   ...(isDrained(host) ? ['after-start'] : []),
@@ -79,6 +83,7 @@ export const watchServices = (
   const { world } = (site.hosts[0] as Host).machine;
   const members = membersOf(site);
   const mustNotAsk = isCalm(schedule);
+  const drainsAllAtOnce = hasVerb(schedule, 'restart-together') && hasVerb(schedule, 'drains', 'hooks');
   const [troubleSince, goneSince, wellSince, recoveredAt] = [times(), times(), times(), times()];
   /** Since when a hook has kept the host of a replica out of service. */
   const withdrawnSince = times();
@@ -167,7 +172,7 @@ export const watchServices = (
         track(withdrawnSince, awaitedHooks(member.host).length > 0);
         track(wellSince, member.serves() && !troubleSince.has(member) && !withdrawnSince.has(member));
       }
-      const [answer] = history.answers;
+      const answer = history.answers.find(({ check }) => !(check === JOINT_DRAIN_CHECK && drainsAllAtOnce));
       if (mustNotAsk && answer)
         log.violate(
           'no-needless-question',

@@ -4,6 +4,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { HOOK_NAMES, HOOKS_FOLDER, type HookName, hookPath } from '../../../source/host/hooks.ts';
+import { INTERRUPT_LINE } from '../../../source/remote/hooks.ts';
 import { modeOf } from './files.ts';
 import { linesOf, type Script, sha256 } from './programs.ts';
 import { activeStateOf } from './units.ts';
@@ -19,6 +20,8 @@ type HookCall = { readonly name: HookName; readonly weaveRuns: boolean; code?: n
 export const hookState = memoize((_: Machine) => ({
   calls: [] as HookCall[],
   lease: (): string | undefined => undefined,
+  /** What follows on the input of the drain that runs. */
+  laterInput: undefined as Promise<string> | undefined,
 }));
 
 export const installHook = ({ files }: Machine, name: string, ...lines: readonly string[]): void =>
@@ -29,6 +32,14 @@ const changeIn = (args: readonly string[]): string => args[2]?.split(' ')[1] ?? 
 
 const digestOf = ({ files }: Machine, name: HookName): string =>
   sha256(`${files.read(hostPaths.machineId)}${files.read(hookPath(name))}`).slice(0, 16);
+
+/** Resolves with whether the console has interrupted the hook. */
+const sleepInHook = (machine: Machine, name: HookName, time: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    void machine.sleep(time).then(() => resolve(false));
+    if (name === 'before-stop')
+      void hookState(machine).laterInput?.then((text) => text === INTERRUPT_LINE && resolve(true));
+  });
 
 async function runHook(machine: Machine, name: HookName): Promise<Result> {
   const { files, host } = machine;
@@ -41,8 +52,9 @@ async function runHook(machine: Machine, name: HookName): Promise<Result> {
   const call: HookCall = { name, weaveRuns: runningWeaver(host) !== null };
   const { bootId } = host;
   hookState(machine).calls.push(call);
-  if (seconds) await machine.sleep(Number(seconds) * 1000);
+  const isInterrupted = seconds !== undefined && (await sleepInHook(machine, name, Number(seconds) * 1000));
   if (!host.up || host.bootId !== bootId) return result(137);
+  if (isInterrupted) return result(0, begins + reason('hook-interrupted'));
   call.code = Number(code);
   const ending = reason(code === '0' ? 'hook-passed' : `hook-failed ${code}`);
   return result(

@@ -230,7 +230,10 @@ export class Host {
     }
     watcher?.started();
     await machine.sleep(30);
-    const call = { name, args, input: feed ? input + (await feed) : input };
+    // A drain only listens to its input, where other commands read to its end.
+    const isDrain = name === 'hook-drain';
+    if (isDrain) hookState(machine).laterInput = feed;
+    const call = { name, args, input: feed && !isDrain ? input + (await feed) : input };
     const ended = await this.perform(command, call, watcher);
     if (claim !== null) lock.running = null;
     return ended;

@@ -11,6 +11,7 @@ import { type Command, changes, commandLine, revealInput } from '../../../source
 import {
   afterStartCommand,
   drainCommand,
+  INTERRUPT_LINE,
   putBackCommand,
   withHooksAround,
 } from '../../../source/remote/hooks.ts';
@@ -62,7 +63,7 @@ function openHost(beforeStop = '', afterStart = '') {
       changes('stop', `cat >>calls; ${script}`, [], 1_000, { input: new Secret('stop ') }),
     );
   const drain = drainCommand(peer, occasion, hooks);
-  return { root, peer, hooks, shell, read, write, facts, run, stop, drain };
+  return { root, env, peer, hooks, shell, read, write, facts, run, stop, drain };
 }
 
 /** Opens a host on which a console holds the lease, so that the watchdog of a drain waits. */
@@ -100,6 +101,31 @@ describe('a drain and its stop', () => {
     const { run, drain, stop, read, facts } = await openLockedHost(beforeStop, afterStart);
     run(drain);
     expect([run(stop(script)).status, read('calls'), facts().debt !== null]).toEqual(expected);
+  });
+
+  it('kills a drain that is interrupted, with its children, and then stops', async () => {
+    const { root, env, run, drain, stop, read, shell } = await openLockedHost(
+      'sleep 600 & echo $! >child; echo waiting; wait',
+    );
+    const draining = spawn('sh', ['-c', commandLine(drain, { sudo: false })], { cwd: root, env });
+    const output = draining.stdout.toArray();
+    await expect.poll(() => read('child')).toMatch(/^\d+$/);
+    draining.stdin.write(INTERRUPT_LINE);
+    const [status] = await once(draining, 'close');
+    const [{ ending } = {}] = parseHookRuns(`${Buffer.concat(await output)}`.split('\n'));
+    expect([status, ending]).toEqual([0, 'It was killed, because the change stopped waiting for it.']);
+    await expect.poll(() => shell(`ps -o stat= -p ${read('child')}`).stdout).toMatch(/^(?:Z.*\n)?$/);
+    expect([run(stop()).status, read('calls')]).toEqual([0, 'drain stop']);
+  });
+
+  it('ends a drain whose input stays open, and takes no other line for an interruption', async () => {
+    const { root, env, drain } = await openLockedHost('exit 3');
+    for (const input of ['', 'password\n']) {
+      const draining = spawn('sh', ['-c', commandLine(drain, { sudo: false })], { cwd: root, env });
+      draining.stdin.write(input);
+      draining.stdout.resume();
+      expect(await once(draining, 'close')).toEqual([78, null]);
+    }
   });
 
   it('stops nothing without the drain', () => {

@@ -2,6 +2,7 @@
 # the same if no stop follows: once the console has lost its lease, or after twice the time limit.
 #
 # Arguments: those of lib/hook-drain.sh, then the runtime folder.
+# Input:     the line `interrupt` ends the hook, and the host counts as drained.
 # Output:    that of `run_hook`.
 # Exit code: 0 if the hook has passed, and otherwise 78.
 

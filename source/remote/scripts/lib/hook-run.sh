@@ -30,8 +30,28 @@ keep_output() (
   printf '%s\n' "$text" | LC_ALL=C sed "/^$mark /d" >"$1" || { rm -f -- "$1"; exit 1; }
 ) 2>/dev/null
 
+# await_hook NAME SECONDS: runs the hook, and prints the mark with its exit code. The line `interrupt` on the input kills
+# before-stop, and takes the place of that code.
+await_hook() {
+  exec 6<&0
+  (exec_hook "$@") 6<&- &
+  child=$! listener=
+  if [ "$1" = before-stop ]; then
+    (
+      read -r word <&6 && [ "$word" = interrupt ] || exit
+      printf '\n%s %s\n\n' "$mark" "$word"
+      kill -s KILL -- "-$child" || kill -s KILL "$child"
+    ) &
+    listener=$!
+  fi
+  wait "$child"
+  code=$?
+  [ -z "$listener" ] || kill -s KILL "$listener"
+  printf '\n%s %s\n\n' "$mark" $code
+}
+
 # run_hook NAME SECONDS: prints the reasons `hook-output` and `hook-begins`, the hook's last lines behind `| `, and a
-# reason that says how it ended. It fails unless the hook has passed.
+# reason that says how it ended. It fails unless the hook has passed or was interrupted.
 run_hook() (
   exec 2>&1 3>&- 8>&-
   [ -z "$(hook_flaws "$1")" ] || { explain hook-begins "$1"; refuse 1 hook-unfit; }
@@ -40,7 +60,7 @@ run_hook() (
   # The sed of busybox reads one line ahead.
   text=$(
     exec 2>/dev/null
-    { (exec_hook "$@"); printf '\n%s %s\n\n' "$mark" $?; } | {
+    await_hook "$@" | {
       # shellcheck disable=SC3045 # Where this fails, only the length of a line is unlimited.
       ulimit -v 262144
       LC_ALL=C sed "/^$mark /q"
@@ -55,6 +75,7 @@ run_hook() (
   printf '%s\n' "${text%"$mark "*}" | LC_ALL=C awk 'NF { print "| " substr($0, 1, 200) }' | tail -n 5
   case $text in *"$mark "*) code=${text##* } ;; *) refuse 1 hook-unheard ;; esac
   [ "$code" != 0 ] || { explain hook-passed; exit 0; }
+  [ "$code" != interrupt ] || { explain hook-interrupted; exit 0; }
   [ $(($(date +%s) - began)) -lt "$2" ] || refuse 1 hook-killed "$2"
   refuse 1 hook-failed "$code"
 )
