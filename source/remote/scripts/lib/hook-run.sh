@@ -47,7 +47,7 @@ await_hook() {
   wait "$child"
   code=$?
   [ -z "$listener" ] || kill -s KILL "$listener"
-  printf '\n%s %s\n\n' "$mark" $code
+  printf '\n%s %s\n\n' "$mark" "$code"
 }
 
 # run_hook NAME SECONDS: prints the reasons `hook-output` and `hook-begins`, the hook's last lines behind `| `, and a
