@@ -7,6 +7,7 @@ import {
   msg,
   type PastedCommand,
 } from '../base/text/message.ts';
+import type { Need } from '../change/describe/obstacles.ts';
 import type { NextChange } from '../change/history/next-change.ts';
 import { adoptCluster } from '../change/procedures/adopt.ts';
 import { createCluster } from '../change/procedures/create.ts';
@@ -99,6 +100,10 @@ export type RawFinding<Id extends string = string> = {
   readonly repair?: readonly { readonly address: HostAddress; readonly command: string }[];
   /** Set if another finding has the cause of this one, and the repair. */
   readonly isEffect?: true;
+  /** What it denies its peers, if other findings of its id don't. A change that waits for that shows it. */
+  readonly denies?: Need;
+  /** Set if a healthy host shows it for a moment, as during a boot. */
+  readonly mayPass?: true;
   /** The change that would help. */
   readonly suggestedChange?: Fix;
   /** The change that does what an unfinished one has left. */

@@ -93,18 +93,20 @@ export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, 
  */
 const checkSuppressors = (
   context: FindingContext,
-  { peers, suggestedChange, culprits = peers }: RawFinding<FindingId>,
+  { peers, suggestedChange, denies, mayPass, culprits = peers }: RawFinding<FindingId>,
   withCriticalFinding: ReadonlySet<HostAddress>,
   down: ReadonlySet<HostAddress>,
 ): Record<Suppressor, boolean> => {
   const areAllCulpritsIn = (set: ReadonlySet<HostAddress>) =>
     culprits.length > 0 && culprits.every((peer) => set.has(peer));
   const isAboutChangingHosts = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
+  // No change makes a host that is up refuse the login. One that changes the members says itself whom it misses.
+  const isLockedOut = denies === 'login' && !(mayPass && changesMembers(context.change));
   return {
     critical: areAllCulpritsIn(withCriticalFinding),
     // The finding about a move must stay, although its host counts as down.
     down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
-    change: isAboutChangingHosts,
+    change: isAboutChangingHosts && !isLockedOut,
     'member-change': isAboutChangingHosts && changesMembers(context.change),
     // A cluster is fresh if weave has never run on any of its hosts.
     'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,

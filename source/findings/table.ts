@@ -1,3 +1,4 @@
+import type { Need } from '../change/describe/obstacles.ts';
 import type { PeerState } from '../host/peer-state.ts';
 import { reportAddressConflicts } from './addresses/address-conflicts.ts';
 import { reportAddressShortage } from './addresses/address-shortage.ts';
@@ -71,6 +72,8 @@ type Traits = {
   readonly explainsLinks?: false;
   /** It may keep containers from talking, so it is listed with the result of a traffic test. */
   readonly isAboutTraffic?: true;
+  /** What it denies its peers, if that doesn't follow from the two traits above. A change that waits for that shows it. */
+  readonly denies?: Need;
   /** It explains why peers are idle or wait for a quorum. */
   readonly isElection?: true;
   /** Its peers can't be reached. The logs of the other peers tell when the links were lost. */
@@ -133,7 +136,7 @@ export const findingTable = {
   // A container asks a name server that is not there. Remedy: Create the container again.
   'name-server-missing': { isAboutTraffic: true, suppressedBy: ['change'] },
   // Docker could not connect a container that has a restart policy to the network. Remedy: Start or remove it.
-  'container-start-failed': { suppressedBy: ['change'] },
+  'container-start-failed': { denies: 'applications', suppressedBy: ['change'] },
   // Weave runs, but Docker hangs or doesn't run. Remedy: Run the commands in the finding.
   'docker-unusable': {},
   // Weave has outlived a restart of Docker, so no new container can join. Remedy: Restart weave.
@@ -209,11 +212,11 @@ export const findingTable = {
   // All peers that own addresses are unreachable. Remedy: Follow the advice in the finding.
   'all-owners-unreachable': { suppressedBy: ['critical'], explainsLinks: false },
   // Containers are waiting for an address. Remedy: Remove unused containers.
-  'address-wait': {},
+  'address-wait': { denies: 'applications' },
   // At least 90% of the IP range is in use. Remedy: Remove unused containers.
   'range-full': {},
   // A peer runs with another IP range. Remedy: Follow the advice in the finding.
-  'range-mismatch': {},
+  'range-mismatch': { denies: 'links' },
   // The files have [another IP range](#edits-that-are-not-in-use-yet) than the one in use. Remedy: Restore the old range.
   // Don't restart weave.
   'range-pending': {},
@@ -224,7 +227,7 @@ export const findingTable = {
   // [upgrade](changes/upgrade.md).
   'version-skew': {},
   // Two hosts have the same peer name, because one is a clone of the other. Remedy: Run the commands in the finding.
-  'name-collision': {},
+  'name-collision': { denies: 'links' },
   // The clocks of the hosts differ. Remedy: Repair time synchronisation.
   'clock-skew': {},
   // The password differs between hosts, or between the file and the running weave. Remedy: [Sync](changes/sync.md) if the
@@ -245,7 +248,12 @@ export const findingTable = {
   // in the finding.
   'link-refused': linkFault,
   // Weave hangs, its unit has failed, or it was launched outside its unit. Remedy: [Restart weave](changes/restart.md).
-  'weaver-hangs': { suppressedBy: ['critical', 'change'], absence: 'hung', noEventWhile: ['hung'] },
+  'weaver-hangs': {
+    denies: 'links',
+    suppressedBy: ['critical', 'change'],
+    absence: 'hung',
+    noEventWhile: ['hung'],
+  },
   'unit-failed': { suppressedBy: ['no-cluster'], absence: 'stopped', maskedWhile: 'stopped', isStop: true },
   'launched-by-hand': {},
   // PEERS or the unit differs between hosts, or PEERS has the old address of a peer. Remedy: [Sync](changes/sync.md), or
@@ -283,7 +291,7 @@ export const findingTable = {
   'ports-closed': { suppressedBy: ['change'] },
   // Docker's disk or `/run` has no space or no inodes left, or Docker's own firewall rules are gone. Remedy: Make room, or
   // restart Docker.
-  'no-new-containers': {},
+  'no-new-containers': { denies: 'docker' },
   // systemd skips a variable in the environment file, or reads a comment as part of its value. Remedy: [Correct the
   // file](starting.md#how-systemd-reads-the-files).
   'file-misread': {},

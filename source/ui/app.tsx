@@ -4,8 +4,7 @@ import { memoize } from '../base/memoize.ts';
 import { errorMessage } from '../base/text/formatting.ts';
 import { describeChange } from '../change/describe/describe.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
-import { describeLikelyCause } from '../findings/likely-cause.ts';
-import { describeOpenFindings } from '../findings/open-findings.ts';
+import { findingsForPanel } from '../findings/change-panel.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
@@ -44,7 +43,7 @@ export type AppProps = ChangeSources & {
   /** The faults that can be injected into the demo cluster; null for a real cluster. */
   readonly faults: Faults | null;
   /** Called when the console starts or stops needing a person's attention. */
-  readonly onNeed: (need: Attention) => void;
+  readonly onNeed: (need: Attention, interruptsWait?: boolean) => void;
   /** The first screen. The default is the dashboard. */
   readonly opening?: Opening;
   /** Tracks which of the rendered frames is really on the terminal. */
@@ -95,8 +94,7 @@ function changePanel(
     evidence: () => watchedEvidence({ lock, model }),
     keepsLog: !model.inventory.copy,
     starting: planned === null ? null : lock.busy,
-    likelyCause: (blocks) => describeLikelyCause(model.view, change.run.procedure, blocks),
-    openFindings: () => describeOpenFindings(model.view, change.run.procedure),
+    ...findingsForPanel(model, change.run),
   });
 }
 
@@ -219,6 +217,7 @@ export function App(props: AppProps) {
         confirmationId: isWholeQuestionShown ? pendingQuestionKey(change, context.panel) : null,
         ask: at.screen === 'dialog' ? at.dialog : null,
         need: neededAttention(context),
+        interruptsWait: context.panel?.interruptsWait === true,
         menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
       };
     },
@@ -226,7 +225,8 @@ export function App(props: AppProps) {
   );
   const frame = useFrame(session, maintenance.state.change, buildFrame);
   shownFrame.drawn(frame);
-  useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
+  const { need, interruptsWait } = frame;
+  useEffect(() => props.onNeed(need, interruptsWait), [props.onNeed, need, interruptsWait]);
 
   useLoginQuestions(ui, at, questions);
   // The prime screen shows live progress, so the hosts are polled faster while it is open.

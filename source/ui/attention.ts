@@ -23,7 +23,7 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
   if (isPaused) return null;
   if (panel.kind === 'busy') return 'wait';
   const topic = panel.kind === 'decision' ? 'decide' : panel.shortTitle;
-  const [headline] = panel.lines;
+  const headline = panel.lines.find(({ label }) => label || !panel.interruptsWait);
   const headlineWithoutLabel = headline?.text.slice(headline.label?.length);
   return `${topic}: ${headlineWithoutLabel}`;
 };
@@ -37,24 +37,29 @@ const restoreTitle = '\u001B[23;2t';
 const setTitle = (text: string): string => `\u001B]2;${clean(text, 120)}\u001B\\`;
 
 /**
- * Returns a listener for each new `Attention`. When a long wait ends, it rings the bell once and puts the reason into
- * the window title until that is dealt with.
+ * Returns a listener for each new `Attention`. When a long wait ends, or any wait is interrupted, it rings the bell once
+ * and puts the reason into the window title until that is dealt with.
  */
 export const createAttentionSignal = (write: (text: string) => void, now: () => Millis, bell: boolean) => {
   let waitsSince: Millis | null = null;
+  let calledAt: Millis = Number.NEGATIVE_INFINITY;
   let hasTitle = false;
-  return (need: Attention): void => {
-    const hadTitle = hasTitle;
+  const show = (need: Attention, calls: boolean): void => {
+    if (calls) calledAt = now();
+    write(saveTitle + setTitle(`weave-console: ${need}`) + (bell && calls ? ringBell : ''));
+  };
+  const isCallDue = (interruptsWait: boolean): boolean => {
+    if (waitsSince !== null && now() - waitsSince > longWait) return true;
+    // An obstacle may come and go, as with an application that keeps crashing.
+    return interruptsWait && !hasTitle && now() - calledAt > longWait;
+  };
+  return (need: Attention, interruptsWait = false): void => {
     // A terminal that can't restore a title gets an empty one.
-    if (hadTitle) write(`${setTitle('')}${restoreTitle}`);
-    const hasWaitedLong = waitsSince !== null && now() - waitsSince > longWait;
+    if (hasTitle) write(`${setTitle('')}${restoreTitle}`);
     const needsPerson = need !== 'wait' && need !== null;
-    hasTitle = needsPerson && (hasWaitedLong || hadTitle);
-    if (hasTitle) {
-      const title = setTitle(`weave-console: ${need}`);
-      const sound = bell && hasWaitedLong ? ringBell : '';
-      write(saveTitle + title + sound);
-    }
+    const calls = needsPerson && isCallDue(interruptsWait);
+    hasTitle = needsPerson && (calls || hasTitle || interruptsWait);
+    if (hasTitle) show(need, calls);
     if (need === 'wait') waitsSince ??= now();
     else waitsSince = null;
   };

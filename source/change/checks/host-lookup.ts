@@ -47,7 +47,7 @@ export type CheckedHost = Host & {
  * The text for each kind of connection problem. It is fixed, because a warning that a person accepted must
  * not change.
  */
-const silenceTexts: Readonly<Record<ConnectionProblemKind, string>> = {
+export const silenceTexts: Readonly<Record<ConnectionProblemKind, string>> = {
   refused: 'connection refused',
   timeout: 'no answer in time',
   unreachable: 'host unreachable',

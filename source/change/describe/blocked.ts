@@ -1,4 +1,3 @@
-import { formatClock } from '../../base/text/formatting.ts';
 import { hasPart, hostRef, hostsIn, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { dockerOutageOf } from '../../host/docker-outage.ts';
@@ -11,7 +10,7 @@ import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
   choiceAction,
-  type DraftPanel,
+  indentedLine,
   leaveAction,
   line,
   lockHintLines,
@@ -22,7 +21,8 @@ import {
   skipAction,
 } from './panel.ts';
 import { distinctReasons } from './reasons.ts';
-import { waitingPanel } from './waiting.ts';
+import type { StepState, Wait } from './wait.ts';
+import { applicationsWait } from './waiting.ts';
 import { warningPanel } from './warnings.ts';
 
 // Builds the panel for a step of a change that can't start. `blocks` are the results of the checks that stop it: those
@@ -51,11 +51,22 @@ export type LikelyCause = (blocks: readonly CheckRecord[]) => readonly Message[]
 /** Whether a run is still a plan: it has not taken the lock. */
 const isPlan = (run: Run): boolean => run.lock.kind === 'none';
 
-/** Whether a blocking check names a host whose login waits for a person's answer. */
-function waitsForLogin({ context }: Run, blocks: readonly CheckRecord[]): boolean {
-  if (context === null) return false;
-  const hosts = blocks.flatMap(({ because }) => hostsIn(because));
-  return hosts.some((id) => lookUpHost(context, id).problem?.waitsFor === 'person');
+/** Returns the wait for the logins of the hosts that blocking checks name, if they ask a person; otherwise null. */
+function loginWait(run: Run, blocks: readonly CheckRecord[], since: Millis): Wait | null {
+  const { context } = run;
+  const named = new Set(blocks.flatMap(({ because }) => hostsIn(because)));
+  const hosts = [...named].filter((id) => context && lookUpHost(context, id).problem?.waitsFor === 'person');
+  if (hosts.length === 0) return null;
+  const awaited = 'The checks go on after the login.';
+  return {
+    title: 'logging in',
+    awaited,
+    since,
+    hosts,
+    needs: 'login',
+    usualTime: 0,
+    actions: [leaveAction(run)],
+  };
 }
 
 function headline(run: Run, step: Step): Message {
@@ -96,25 +107,37 @@ function blockedActions(run: Run, step: Step, blocks: readonly CheckRecord[]): r
   return actions;
 }
 
-/** Builds the panel of a step whose host is starting Docker; null for any other. That ends by itself, and so offers no override. */
-function dockerStartPanel(run: Run, { on }: Step, waited: Millis): DraftPanel | null {
+/** Returns the wait of a step whose host is starting Docker; null for any other. That ends by itself, and so offers no override. */
+function dockerWait(run: Run, { on }: Step, since: Millis): Wait | null {
   if (!on || !run.context || isPlan(run)) return null;
   const { facts } = lookUpHost(run.context, on);
   const outage = facts && dockerOutageOf(facts);
   if (outage?.kind !== 'starting') return null;
-  const headline = line(msg`Waiting for Docker to start on ${hostRef(on)}.`, { right: formatClock(waited) });
-  const lines = [headline, '', outage.detail, 'No action needed. The checks go on when Docker runs.'];
-  return panel('busy', 'waiting', lines, [leaveAction(run)]);
+  return {
+    title: 'waiting',
+    awaited: msg`Waiting for Docker to start on ${hostRef(on)}.`,
+    since,
+    hosts: [on],
+    needs: 'docker',
+    seen: [indentedLine(outage.detail)],
+    outlook: 'The checks go on when Docker runs.',
+    actions: [leaveAction(run)],
+  };
 }
 
-/** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
-export const blockedPanel = (run: Run, step: Step, waited: Millis, likelyCause?: LikelyCause): DraftPanel => {
+/** Says why the preconditions of a step don't pass: what it waits for, what blocks it or, if nothing does, its warnings. */
+export const blockedState = (
+  run: Run,
+  step: Step,
+  since: Millis,
+  now: Millis,
+  likelyCause?: LikelyCause,
+): StepState => {
   const blocks = currentUnresolvedChecks(run).filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningPanel(run);
-  const waiting = dockerStartPanel(run, step, waited) ?? waitingPanel(run, step, waited);
-  if (waiting !== null) return waiting;
-  if (waitsForLogin(run, blocks))
-    return panel('busy', 'logging in', ['The checks go on after the login.'], [leaveAction(run)]);
+  const wait =
+    dockerWait(run, step, since) ?? applicationsWait(run, step, since, now) ?? loginWait(run, blocks, since);
+  if (wait !== null) return wait;
   return panel(
     'bad',
     isPlan(run) ? ['blocked', 'nothing was changed'] : 'blocked',

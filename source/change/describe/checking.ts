@@ -1,4 +1,4 @@
-import { formatDuration, listHosts, lowerFirst } from '../../base/text/formatting.ts';
+import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { batchCandidates } from '../engine/batch.ts';
@@ -8,11 +8,12 @@ import { currentTask } from '../engine/tasks.ts';
 import { beginsJob } from '../steps/job.ts';
 import { hostsToRead } from '../steps/reads.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
-import { type DraftPanel, indentedLine, leaveAction, line, panel } from './panel.ts';
+import { indentedLine, leaveAction } from './panel.ts';
+import type { Wait } from './wait.ts';
 
-// The panel of a step whose checks wait for readings of its hosts, or for a traffic test.
+// The wait of a step whose checks wait for readings of its hosts, or for a traffic test.
 
-/** A shorter check gets no clock and no details, which would only flicker. */
+/** A shorter check gets no details, which would only flicker. */
 const DETAILS_AFTER: Millis = 2_000;
 
 /** Says what is being checked before a step. */
@@ -43,17 +44,18 @@ function pendingWork(run: Run, step: Step, since: Millis): readonly Message[] {
   ];
 }
 
-/** Builds the panel of a step that is being checked since that time. */
-export function checkingPanel(run: Run, step: Step, since: Millis, now: Millis): DraftPanel {
-  const hasDetails = now - since >= DETAILS_AFTER;
-  const pending = hasDetails ? pendingWork(run, step, since) : [];
-  return panel(
-    'busy',
-    'checking',
-    [
-      line(checkingText(run, step), { right: hasDetails ? formatDuration(now - since) : '' }),
-      ...(pending.length > 0 ? ['', ...pending.map((text) => indentedLine(text, 'plain', '◐ '))] : []),
-    ],
-    [leaveAction(run)],
-  );
+/** Returns the wait of a step that is being checked since that time. */
+export function checkingWait(run: Run, step: Step, since: Millis, now: Millis): Wait {
+  const pending = now - since >= DETAILS_AFTER ? pendingWork(run, step, since) : [];
+  return {
+    title: 'checking',
+    awaited: checkingText(run, step),
+    since,
+    // The checks themselves say what is wrong with a host, and a question may follow.
+    hosts: [],
+    needs: 'login',
+    usualTime: 0,
+    seen: pending.map((text) => indentedLine(text, 'plain', '◐ ')),
+    actions: [leaveAction(run)],
+  };
 }

@@ -1,4 +1,3 @@
-import { endSentence } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -14,28 +13,31 @@ import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
 import type { Step } from '../steps/step.ts';
-import { blockedPanel, type LikelyCause } from './blocked.ts';
-import { checkingPanel } from './checking.ts';
-import { hookPanel, withDrainedHosts } from './drain.ts';
+import { blockedState, type LikelyCause } from './blocked.ts';
+import { checkingWait } from './checking.ts';
+import { drainWait, withDrainedHosts } from './drain.ts';
 import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
-import { maintenancePanel } from './maintenance.ts';
+import { lockWait } from './lock.ts';
+import { maintenanceState } from './maintenance.ts';
 import { noteFacts } from './note.ts';
+import type { FindObstacles } from './obstacles.ts';
 import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
 import { planPanel } from './plan-panel.ts';
-import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
+import { failedPanel, runningWait, uncertainPanel, verifyingWait } from './progress.ts';
 import { questionPanel } from './question.ts';
+import { isWait, type StepState, type Wait, waitPanel } from './wait.ts';
 import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
 // of its current step.
 
-/** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
-const currentStepPanel = (
+/** Chooses the panel or the wait of a change that has not ended, by the state of its lock and the phase of its current step. */
+const currentStepState = (
   given: Run,
   steps: readonly Step[],
   now: Millis,
   { ticket = '', openFindings = () => [], likelyCause }: PanelOptions,
-): DraftPanel => {
+): StepState => {
   // A plan has saved nothing yet, so its later steps are shown with the state that it is expected to save.
   const run = given.lock.kind === 'none' ? withPlannedState(given) : given;
   const step = steps[run.at];
@@ -43,21 +45,13 @@ const currentStepPanel = (
   const isPlan = run.lock.kind === 'none';
   const leave = leaveAction(run);
   if (step === undefined || phase === undefined) return panel('busy', 'checking', ['Finishing.'], [leave]);
-  if (run.lock.kind === 'suspended') {
-    const meanwhile =
-      phase.phase === 'running' || phase.phase === 'uncertain'
-        ? 'The command that was sent may still run.'
-        : 'Nothing runs until it is.';
-    const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
-    const advice =
-      'Bring back a majority of the peers, or your connection to them. The change then goes on. If they are dead for good, pause: the dashboard then says how to go on without a majority.';
-    return panel('warning', 'lock not confirmed', [text, advice], [leave]);
-  }
+  const since = 'since' in phase ? phase.since : now;
+  if (run.lock.kind === 'suspended') return lockWait(run, run.lock, phase, now);
   const task = currentTask(run);
   const isGroupConfirmed = run.confirmedGroup !== null;
-  const whileChecking = (): DraftPanel => {
+  const whileChecking = (): Wait => {
     // Steps that were confirmed together run host after host without a question. During the checks between two hosts,
-    // keep showing their progress. No command runs then, so the elapsed time is null.
+    // keep showing their progress.
     if (
       isGroupConfirmed &&
       task &&
@@ -65,8 +59,8 @@ const currentStepPanel = (
       run.drained.length === 0 &&
       hostCount(task.steps) > 1
     )
-      return runningPanel(run, step, task, null);
-    return checkingPanel(run, step, 'since' in phase ? phase.since : now, now);
+      return runningWait(run, step, task, since);
+    return checkingWait(run, step, since, now);
   };
   switch (phase.phase) {
     case 'ready':
@@ -74,13 +68,13 @@ const currentStepPanel = (
     case 'blocked':
       return currentUnresolvedChecks(run).length === 0
         ? whileChecking()
-        : blockedPanel(run, step, now - phase.since, likelyCause);
+        : blockedState(run, step, since, now, likelyCause);
     case 'running':
-      return runningPanel(run, step, task, now - phase.since);
+      return runningWait(run, step, task, since);
     case 'verifying':
       if (isGroupConfirmed && phase.checks.length === 0 && hostsInTheWay(run).length === 0)
-        return runningPanel(run, step, task, now - phase.since);
-      return verifyingPanel(run, step, phase, now);
+        return runningWait(run, step, task, since);
+      return verifyingWait(run, step, phase, now);
     case 'uncertain':
       return uncertainPanel(run, step, phase);
     case 'failed':
@@ -94,9 +88,9 @@ const currentStepPanel = (
  * Begins a panel with each weave that may be stopped where the console can't see or start it, and with the hosts that
  * are cut off. A command is given only for those out of reach: for the others, the panel has the next step.
  */
-function withOpenOutages(run: Run, shown: DraftPanel, expectedAway?: HostAddress): DraftPanel {
+function withOpenOutages(run: Run, shown: DraftPanel, expectedAway: readonly HostAddress[] = []): DraftPanel {
   const { context, lock } = run;
-  const outages = currentOutages(run).filter(({ host }) => host !== expectedAway);
+  const outages = currentOutages(run).filter(({ host }) => !expectedAway.includes(host));
   const outOfReach = outages.filter(
     ({ host }) => lock.kind !== 'held' || (context !== null && isUnreachable(context, host)),
   );
@@ -109,7 +103,8 @@ function withOpenOutages(run: Run, shown: DraftPanel, expectedAway?: HostAddress
 }
 
 /** What a panel shows besides the state of the run. */
-type PanelOptions = {
+export type PanelOptions = {
+  findObstacles?: FindObstacles;
   likelyCause?: LikelyCause;
   /** Returns the lines of a plan about what is critical in the cluster now. */
   openFindings?: () => readonly Message[];
@@ -140,6 +135,7 @@ export const describeChange = (
     log = [],
     lockExit,
     keepsLog = true,
+    findObstacles = () => [],
     evidence = () => ({ lock: null, isWatched: true }),
   } = options;
   if (lockExit === 'releasing') return renderPanel(run, releasingPanel);
@@ -149,10 +145,11 @@ export const describeChange = (
     const facts = noteFacts(current, log, (text) => renderForRun(run, text));
     return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run), lockExit?.leftOn));
   }
-  const work = maintenancePanel(run, now);
-  const ofStep =
-    hookPanel(run, now) ?? work?.shown ?? withWaysOut(run, currentStepPanel(run, steps, now, options));
-  const shown = withOpenOutages(run, withDrainedHosts(run, ofStep), work?.expectedAway);
+  const state = drainWait(run) ?? maintenanceState(run, now) ?? currentStepState(run, steps, now, options);
+  const ofStep = isWait(state)
+    ? waitPanel(run, state, now, findObstacles)
+    : withWaysOut(run, state, findObstacles);
+  const shown = withOpenOutages(run, withDrainedHosts(run, ofStep), isWait(state) ? state.expectedAway : []);
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
   // confirmed twice.

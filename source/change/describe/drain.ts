@@ -1,41 +1,43 @@
-import { formatDuration, hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
-import type { Millis } from '../../base/time.ts';
+import { HOOK_TIME } from '../../remote/hooks.ts';
 import { drainedHosts } from '../engine/drain.ts';
 import type { Run } from '../engine/run.ts';
 import { TIME_LIMIT } from '../hooks/describe.ts';
-import { type DraftPanel, indentedLine, line, panel, panelAction } from './panel.ts';
+import { type DraftPanel, indentedLine, line, panelAction } from './panel.ts';
+import type { Wait } from './wait.ts';
 
 // What the screens say between the beginning of a drain and the stop of weave.
 
-/** Builds the panel of a drain, or of the hook that takes it back; null if neither runs. */
-export function hookPanel({ phases, at, pausing, lock }: Run, now: Millis): DraftPanel | null {
+/** Returns the wait for a drain, or for the hook that takes it back; null if neither runs. */
+export function drainWait({ phases, at, pausing, lock }: Run): Wait | null {
   if (lock.kind === 'suspended') return null;
   const phase = phases[at];
-  if (phase?.phase === 'checking' && phase.leaving)
-    return panel(
-      'busy',
-      'checking',
-      [msg`Checking that ${hostsWithVerb(phase.leaving.hosts, 'is', 'are')} back in service.`],
-      [],
-    );
-  if (phase?.phase !== 'running' || !phase.hook) return null;
-  const hosts = listHosts(phase.hook.hosts);
-  const right = formatDuration(now - phase.since);
-  const limit = indentedLine(`The hook ${phase.hook.name} may take up to ${TIME_LIMIT}.`);
-  if (phase.hook.name === 'after-start') {
-    const headline = line(msg`Putting ${hosts} back into service. Weave was not stopped.`, { right });
-    return panel('busy', 'putting back', [headline, '', limit, '', 'No action needed.'], []);
+  if (phase?.phase === 'checking' && phase.leaving) {
+    const { since, leaving } = phase;
+    const awaited = msg`Checking that ${hostsWithVerb(leaving.hosts, 'is', 'are')} back in service.`;
+    return { title: 'checking', awaited, since, hosts: leaving.hosts, needs: 'login', actions: [] };
   }
-  const sequel = pausing
-    ? msg`After the drain, the change puts ${hosts} back and pauses. Weave is not stopped.`
-    : 'No action needed. After the drain, the peers are checked again, and then weave stops.';
-  return panel(
-    'busy',
-    'draining',
-    [line(msg`Draining ${hosts}. Weave still runs there.`, { right }), '', limit, '', sequel],
-    pausing ? [] : [panelAction('pause', 'call the stop off, and pause', 'call off')],
-  );
+  if (phase?.phase !== 'running' || !phase.hook) return null;
+  const { name, hosts } = phase.hook;
+  const names = listHosts(hosts);
+  const seen = [indentedLine(`The hook ${name} may take up to ${TIME_LIMIT}.`)];
+  const common = { since: phase.since, hosts, needs: 'login', seen } as const;
+  if (name === 'after-start') {
+    const awaited = msg`Putting ${names} back into service. Weave was not stopped.`;
+    return { ...common, title: 'putting back', awaited, actions: [] };
+  }
+  return {
+    ...common,
+    title: 'draining',
+    awaited: msg`Draining ${names}. Weave still runs there.`,
+    // A drain lasts as long as the requests that it waits for.
+    usualTime: HOOK_TIME,
+    outlook: pausing
+      ? msg`After the drain, the change puts ${names} back and pauses. Weave is not stopped.`
+      : 'After the drain, the peers are checked again, and then weave stops.',
+    actions: pausing ? [] : [panelAction('pause', 'call the stop off, and pause', 'call off')],
+  };
 }
 
 /** Begins the panel of a step with the hosts that wait for their stop, and says that a pause puts them back. */

@@ -1,37 +1,38 @@
-import { formatClock, formatDuration } from '../../base/text/formatting.ts';
-import { hostRef, msg } from '../../base/text/message.ts';
+import { formatDuration } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import { dockerOutageOf, isDockerIn } from '../../host/docker-outage.ts';
+import { type DockerOutage, dockerOutageOf, isDockerIn } from '../../host/docker-outage.ts';
+import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { isWeaveStopped, lookUpHost, silenceTexts } from '../checks/host-lookup.ts';
+import { hostsReachedThrough } from '../checks/network/jump-host.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import { canEndWork, rebootStage, WORK_IS_DONE } from '../engine/maintenance.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
 import { maintenanceOf, type Step } from '../steps/step.ts';
 import {
-  type DraftPanel,
   indentedLine,
   leaveAction,
-  line,
-  type PanelAction,
+  onlyInKeyBar,
   panel,
   panelAction,
   rollbackAction,
   skipAction,
 } from './panel.ts';
-import { withWaysOut } from './ways-out.ts';
+import type { StepState, Wait } from './wait.ts';
 
-// The panels of the time in which a person patches or reboots a host.
+// What the screen says while a person patches or reboots a host.
 
 /** A server with much memory and many disks may take this long to boot. */
 const USUAL_REBOOT: Millis = 600_000;
 
-/** The work on a host, and for how long it has been at its stage. */
+/** The work on a host, and since when it has been at its stage. */
 type HostWork = {
   readonly host: HostAddress;
   readonly stage: 'stopped' | 'away' | 'overdue' | 'booted';
-  readonly elapsed: Millis;
+  readonly since: Millis;
 };
 
 /** Returns the work that the current step waits for; null if it waits for none. */
@@ -41,16 +42,17 @@ export function currentWork(run: Run, now: Millis): HostWork | null {
   const host = maintenanceOf(step)?.host;
   if (!step || !host || !context || !phase || !('since' in phase) || ended) return null;
   if (skipping.has(step.id) || step.autoSkipReason?.(saved)) return null;
-  const stage = rebootStage(context, host) ?? 'stopped';
-  if (stage !== 'away') return { host, stage, elapsed: now - phase.since };
   const { state } = lookUpHost(context, host);
-  const elapsed = now - Math.max(phase.since, state?.lastReading?.at ?? 0);
-  return { host, stage: elapsed > USUAL_REBOOT ? 'overdue' : stage, elapsed };
+  const isLoggingIn = phase.phase === 'verifying' && loginWaitsFor(state?.poll ?? null) !== undefined;
+  const stage = isLoggingIn ? 'away' : (rebootStage(context, host) ?? 'stopped');
+  if (stage === 'stopped') return { host, stage, since: phase.since };
+  if (stage === 'booted') return { host, stage, since: Math.max(phase.since, state?.since ?? 0) };
+  const since = Math.max(phase.since, state?.lastReading?.at ?? 0);
+  return { host, stage: now - since > USUAL_REBOOT ? 'overdue' : stage, since };
 }
 
-const onlyInKeyBar = (action: PanelAction): PanelAction => ({ ...action, does: '' });
-
-function workPanel(run: Run, step: Step, { host, elapsed }: HostWork): DraftPanel {
+/** Returns the question about the work on a host, or the wait for its reboot once that was announced. */
+function workState(run: Run, step: Step, { host, since }: HostWork): StepState {
   const { caution, mustReboot } = maintenanceOf(step) ?? {};
   const isAsking = run.phases[run.at]?.phase === 'ready';
   // While the change waits, it doesn't ask Docker.
@@ -58,63 +60,86 @@ function workPanel(run: Run, step: Step, { host, elapsed }: HostWork): DraftPane
     run.context !== null &&
     (isWeaveStopped(run.context, host) ??
       run.context.view.peers.some(({ id, state }) => id === host && state === 'stopped'));
-  const headline = isAsking ? msg`${step.title}?` : msg`Waiting for ${hostRef(host)} to reboot.`;
   const advice = mustReboot
     ? msg`Reboot ${hostRef(host)} now. The console notices that, and goes on by itself.`
     : msg`Do your work on ${hostRef(host)} now. After a reboot, the change goes on by itself.`;
-  return panel(
-    isAsking ? 'decision' : 'busy',
-    isAsking ? 'your decision' : 'maintenance',
-    [
-      line(headline, { right: isAsking ? '' : formatClock(elapsed) }),
-      '',
-      ...(isStopped ? [indentedLine(step.why)] : []),
-      indentedLine(advice),
-      ...(caution ? [indentedLine(caution)] : []),
-    ],
-    [
-      ...(isAsking ? [panelAction('yes', '', 'wait for reboot')] : []),
-      ...(canEndWork(run, step)
-        ? [panelAction('work-done', `${WORK_IS_DONE}, and no reboot is needed`, 'work is done')]
-        : []),
-      ...(isAsking ? rollbackAction(run, step) : []),
-      ...skipAction(run, step).map((skip) => (mustReboot ? skip : onlyInKeyBar(skip))),
-      onlyInKeyBar(leaveAction(run)),
-    ],
+  const seen = [...(isStopped ? [step.why] : []), advice, ...(caution ? [caution] : [])].map((text) =>
+    indentedLine(text),
   );
+  const actions = [
+    ...(isAsking ? [panelAction('yes', '', 'wait for reboot')] : []),
+    ...(canEndWork(run, step)
+      ? [panelAction('work-done', `${WORK_IS_DONE}, and no reboot is needed`, 'work is done')]
+      : []),
+    ...(isAsking ? rollbackAction(run, step) : []),
+    ...skipAction(run, step).map((skip) => (mustReboot ? skip : onlyInKeyBar(skip))),
+    onlyInKeyBar(leaveAction(run)),
+  ];
+  if (isAsking) return panel('decision', 'your decision', [msg`${step.title}?`, '', ...seen], actions);
+  const awaited = msg`Waiting for ${hostRef(host)} to reboot.`;
+  return { title: 'maintenance', awaited, since, hosts: [host], needs: 'login', usualTime: 0, seen, actions };
 }
 
-function rebootPanel(run: Run, step: Step, { host, stage, elapsed }: HostWork): DraftPanel {
-  const facts = stage === 'booted' && run.context ? lookUpHost(run.context, host).facts : null;
+type Sighting = Required<Pick<Wait, 'awaited' | 'seen'>> & { readonly isBack: boolean };
+
+/** Says what the last attempt to reach a rebooting host has shown. */
+function sightingOfAbsent({ view }: CheckContext, host: HostAddress): Sighting {
+  const peer = view.peers.find(({ id }) => id === host);
+  const why = peer?.host.poll?.kind === 'silent' ? peer.host.poll.why : undefined;
+  const isRefused = why !== undefined && !why.unasked && ['host-key', 'auth'].includes(why.kind);
+  if (isRefused || peer?.seenBy.length)
+    return { awaited: msg`${hostRef(host)} is back. Waiting for a login there.`, seen: [], isBack: true };
+  const seen = why ? [indentedLine(`SSH: ${silenceTexts[why.kind]}.`, 'plain', '◐ ')] : [];
+  return { awaited: msg`Waiting for ${hostRef(host)} to reboot.`, seen, isBack: false };
+}
+
+function sightingOfBooted(host: HostAddress, docker: DockerOutage | undefined): Sighting {
+  const awaited = msg`${hostRef(host)} has rebooted. Waiting for ${docker ? 'Docker' : 'weave'} to start.`;
+  return { awaited, seen: docker ? [indentedLine(docker.detail)] : [], isBack: true };
+}
+
+/** Says why the reboot of a host suspends the lock. */
+const describeLockNeed = (host: HostAddress, behind: readonly HostAddress[]): Message =>
+  behind.length > 0
+    ? msg`SSH reaches the other peers through ${hostRef(host)}, the jump host. Nothing runs until it is back.`
+    : msg`The lock needs ${hostRef(host)} for its majority, so nothing runs until it is back.`;
+
+function rebootWait(run: Run, step: Step, context: CheckContext, { host, stage, since }: HostWork): Wait {
+  const facts = stage === 'booted' ? lookUpHost(context, host).facts : null;
   const docker = facts && isDockerIn(facts, 'starting') ? dockerOutageOf(facts) : undefined;
-  const headline =
-    stage === 'booted'
-      ? msg`${hostRef(host)} has rebooted. Waiting for ${docker ? 'Docker' : 'weave'} to start.`
-      : msg`Waiting for ${hostRef(host)} to reboot.`;
-  return panel(
-    'busy',
-    'rebooting',
-    [
-      line(headline, { right: formatClock(elapsed) }),
-      '',
-      ...(docker ? [docker.detail] : []),
-      ...(stage === 'overdue'
-        ? [`That has taken more than ${formatDuration(USUAL_REBOOT)}. Look at the host's console.`]
-        : []),
-      ...(run.lock.kind === 'suspended'
-        ? [msg`The lock needs ${hostRef(host)} for its majority, so nothing runs until it is back.`]
-        : []),
-      'No action needed. The change goes on by itself.',
-    ],
-    [...(run.lock.kind === 'held' && !docker ? skipAction(run, step) : []), leaveAction(run)],
-  );
+  const { awaited, seen, isBack } =
+    stage === 'booted' ? sightingOfBooted(host, docker) : sightingOfAbsent(context, host);
+  const behind = hostsReachedThrough(context, host);
+  const isOverdue = stage === 'overdue';
+  const overdue = `That has taken more than ${formatDuration(USUAL_REBOOT)}. Look at the host's console.`;
+  return {
+    title: 'rebooting',
+    awaited,
+    since,
+    hosts: [host],
+    needs: 'docker',
+    expectedAway: isOverdue && !isBack ? behind : [host, ...behind],
+    seen: run.lock.kind === 'suspended' ? [...seen, indentedLine(describeLockNeed(host, behind))] : seen,
+    obstacles: isOverdue && !isBack ? [{ text: overdue }] : [],
+    outlook: `The change goes on by itself${isBack ? ' after that' : ''}.`,
+    actions: [...(run.lock.kind === 'held' && !docker ? skipAction(run, step) : []), leaveAction(run)],
+  };
 }
 
-/** Whether the lock is held, or lacks only the vote of the rebooting host, as it must among one or two peers. */
-function isLockAsExpected({ lock, context, procedure: { hosts } }: Run, { host, stage }: HostWork): boolean {
-  if (lock.kind === 'held') return true;
-  if (lock.kind !== 'suspended' || !context || hosts.length > 2 || stage === 'overdue' || stage === 'stopped')
-    return false;
+/** For so long the lock may disagree with the polls on whether a jump host is up. */
+const LOCK_LAG: Millis = 30_000;
+
+/** Whether the lock is held, or lacks only the votes that the reboot takes: of one of two peers, or behind a jump host. */
+function isLockAsExpected(
+  { lock, procedure: { hosts } }: Run,
+  context: CheckContext,
+  { host, stage, since }: HostWork,
+): boolean {
+  if (lock.kind !== 'suspended') return lock.kind === 'held';
+  if (stage === 'overdue') return false;
+  if (hostsReachedThrough(context, host).length > 0)
+    return stage === 'away' || context.now - Math.max(since, lock.since ?? 0) < LOCK_LAG;
+  if (hosts.length > 2 || stage === 'stopped') return false;
   return hosts.every(({ address }) =>
     address === host
       ? context.unlocked?.has(host)
@@ -122,22 +147,11 @@ function isLockAsExpected({ lock, context, procedure: { hosts } }: Run, { host, 
   );
 }
 
-/**
- * Builds the panel of the work on a host; null if there is none, or something else needs a person first.
- * `expectedAway` is the host whose absence needs no warning.
- */
-export function maintenancePanel(
-  run: Run,
-  now: Millis,
-): { readonly shown: DraftPanel; readonly expectedAway?: HostAddress } | null {
-  const [step, work] = [currentStep(run), currentWork(run, now)];
-  if (!step || !work || !isLockAsExpected(run, work)) return null;
-  if (work.stage === 'stopped') {
-    const isOpen = ['ready', 'verifying'].includes(run.phases[run.at]?.phase ?? '');
-    return isOpen ? { shown: withWaysOut(run, workPanel(run, step, work)) } : null;
-  }
-  const calm = rebootPanel(run, step, work);
-  const alarmed = withWaysOut(run, calm);
-  if (work.stage === 'overdue') return { shown: alarmed };
-  return { shown: { ...calm, actions: alarmed.actions.map(onlyInKeyBar) }, expectedAway: work.host };
+/** Says how far the work on a host has come; null if there is none, or something else needs a person first. */
+export function maintenanceState(run: Run, now: Millis): StepState | null {
+  const [step, work, { context }] = [currentStep(run), currentWork(run, now), run];
+  if (!step || !work || !context || !isLockAsExpected(run, context, work)) return null;
+  if (work.stage !== 'stopped' || run.lock.kind === 'suspended') return rebootWait(run, step, context, work);
+  const isOpen = ['ready', 'verifying'].includes(run.phases[run.at]?.phase ?? '');
+  return isOpen ? workState(run, step, work) : null;
 }

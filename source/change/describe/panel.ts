@@ -86,6 +86,7 @@ export type ChangeAction =
   | 'waive'
   | 'give-up'
   | 'remove-dead'
+  | 'move'
   | 'pause'
   | 'ticket'
   | 'cancel'
@@ -115,6 +116,8 @@ export type Panel<Text = string> = {
   readonly below: readonly PanelLine<Text>[];
   /** The results behind the warning that the panel shows. Its `accept` action accepts these, and no others. */
   readonly accepts?: readonly CheckRecord[];
+  /** Set if a wait needs a person, who may have walked away since it began. */
+  readonly interruptsWait?: true;
 };
 
 /** A panel that is not rendered yet. */
@@ -163,6 +166,8 @@ export const panelAction = (action: ChangeAction, does: Message, label = does): 
   does,
   label,
 });
+
+export const onlyInKeyBar = (action: PanelAction): PanelAction => ({ ...action, does: '' });
 
 /** Whether a run is still a plan: it has not taken the cluster's lock. */
 const isPlan = (run: Run): boolean => run.lock.kind === 'none';

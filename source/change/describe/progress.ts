@@ -16,8 +16,17 @@ import { isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
 import { hostName } from '../engine/titles.ts';
 import { savedOutages } from '../outages/outages.ts';
 import { beginsJob } from '../steps/job.ts';
-import { commandOf, type Progress, type Step, stableTime, stepHosts } from '../steps/step.ts';
+import {
+  commandOf,
+  type Progress,
+  receivingHosts,
+  type Step,
+  stableTime,
+  startsWeave,
+  stepHosts,
+} from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
+import type { Obstacle } from './obstacles.ts';
 import {
   type DraftLine,
   type DraftPanel,
@@ -25,6 +34,7 @@ import {
   leaveAction,
   line,
   lockHintLines,
+  onlyInKeyBar,
   type PanelAction,
   panel,
   panelAction,
@@ -32,8 +42,9 @@ import {
   skipAction,
 } from './panel.ts';
 import { withoutRepeatedReasons } from './reasons.ts';
+import { USUAL_TIME, type Wait } from './wait.ts';
 
-// The panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
+// The waits and panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
 // it has failed. `run.at` is the index of the current step, and `step.on` is its host, or null if it has no single one.
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
@@ -50,7 +61,7 @@ const withoutSilenceOf = (hosts: readonly HostAddress[], checks: readonly CheckR
 
 /**
  * Returns one line for each check that passes, and one for each reason why others don't yet, which begins with
- * `pendingSymbol`. The hosts that the step waits for have a line of their own: see `withWaysOut`.
+ * `pendingSymbol`. The hosts that the step waits for have a line of their own: see `silenceOf`.
  */
 function checkStatusLines(
   run: Run,
@@ -77,10 +88,10 @@ const BAR_WIDTH = 30;
 const progressLines = (phase: StepPhase | undefined): readonly DraftLine[] => {
   const progress = phase?.phase === 'running' ? phase.progress : undefined;
   if (progress === undefined) return [];
-  if ('line' in progress) return [indentedLine(progress.line), line('')];
+  if ('line' in progress) return [indentedLine(progress.line)];
   const { sent, total } = progress;
   const bar = '#'.repeat(Math.floor(BAR_WIDTH * Math.min(1, sent / total))).padEnd(BAR_WIDTH, '·');
-  return [indentedLine(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
+  return [indentedLine(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`)];
 };
 
 const MARKS = { skipped: '–', done: '✔', waiting: '·', running: '◐' };
@@ -104,16 +115,8 @@ function hostProgress(run: Run, step: Step, task: Task | undefined) {
   });
 }
 
-/**
- * Builds the panel of a running command, with the state of each host of its task. `elapsed` is null between
- * two hosts.
- */
-export const runningPanel = (
-  run: Run,
-  step: Step,
-  task: Task | undefined,
-  elapsed: Millis | null,
-): DraftPanel => {
+/** Returns the wait for a running command, with the state of each host of its task. */
+export const runningWait = (run: Run, step: Step, task: Task | undefined, since: Millis): Wait => {
   const hostMarks = hostProgress(run, step, task);
   const hosts = hostMarks.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
   const done = hostMarks.filter(({ mark }) => mark === MARKS.done).length;
@@ -124,44 +127,31 @@ export const runningPanel = (
   // A pause takes effect after the current host if the hosts are handled one by one, otherwise after the whole step.
   const pausePoint =
     hostMarks.length > 0 && !haveLaterStepsBegun && step.on !== null ? hostName(run, step.on) : 'this step';
-  const took = elapsed === null ? '' : formatDuration(elapsed);
-  return panel(
-    'busy',
-    'running',
-    [
-      line(title, { right: took === '0s' ? '' : took }),
-      '',
-      ...(hosts.length > 0 ? [indentedLine(hosts.join('   ')), ''] : []),
+  return {
+    title: 'running',
+    awaited: title,
+    since,
+    hosts: receivingHosts(step, run.context),
+    needs: 'login',
+    seen: [
+      ...(hosts.length > 0 ? [indentedLine(hosts.join('   '))] : []),
       ...progressLines(run.phases[run.at]),
-      run.pausing ? `Pauses after ${isJob ? 'the start' : pausePoint}.` : 'No action needed.',
     ],
-    run.pausing ? [] : [panelAction('pause', `pause after ${pausePoint}`)],
-  );
+    outlook: run.pausing ? `Pauses after ${isJob ? 'the start' : pausePoint}.` : '',
+    actions: run.pausing ? [] : [panelAction('pause', `pause after ${pausePoint}`)],
+  };
 };
 
-/** How long a result normally takes. A result that is missing for longer may never come. */
-const usualWait: Millis = 45_000;
-
-/** Says whether the person must act while a result is awaited, and when the wait ends. */
-const waitingAdvice = (
-  step: Step,
-  { outcome, heldSince, since }: PhaseOf<'verifying'>,
-  now: Millis,
-  slowHostFactor: number,
-): string => {
+/** Says how the wait for a result ends. */
+function verifyingOutlook(run: Run, step: Step, isInDoubt: boolean): string {
+  if (run.pausing) return 'Pauses when this is true.';
+  const slowHostFactor = run.context ? waitFactor(run.context.view) : 1;
   const longestWait = step.wait.timeout * slowHostFactor + step.wait.stableFor;
   const timeoutClause =
     longestWait === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(longestWait)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${timeoutClause}.`;
-  const hasFailed = outcome !== null && !succeeded(outcome);
-  const checksPassNow = heldSince !== null;
-  const isOnSchedule = !hasFailed && now - since < usualWait;
-  if (checksPassNow || isOnSchedule) return `No action needed. It continues by itself${timeoutClause}.`;
-  const problem = hasFailed
-    ? 'The command failed: x shows its output.'
-    : 'This takes long: check what is missing above.';
-  return `${problem} It continues if the result comes${timeoutClause}.`;
-};
+  return `${isInDoubt ? 'This takes long. It continues if the result comes' : 'It continues by itself'}${timeoutClause}.`;
+}
 
 /** Returns the action that ends the watching, and starts the stopped peer that the result waits for. */
 const startAction = (id: string): PanelAction =>
@@ -174,10 +164,10 @@ function stabilityLine(run: Run, step: Step, heldFor: Millis): DraftLine {
 }
 
 /** Says what the operator must do. If that is to start a peer, it also says how: by the key R, or by hand. */
-function helpLine(help: NonNullable<Progress['help']>, canStartByKey: boolean): DraftLine {
+function helpObstacle(help: NonNullable<Progress['help']>, canStartByKey: boolean): Obstacle {
   let howToStart = '';
   if (help.start) howToStart = canStartByKey ? ' (R)' : ' by hand, with systemctl';
-  return line(msg`${help.text}${howToStart}. Until then it waits.`, { tone: 'warning' });
+  return { text: msg`${help.text}${howToStart}. Until then it waits.` };
 }
 
 /** Says what is being waited for. It names the command that has ended, unless the step reports its own progress. */
@@ -203,39 +193,42 @@ function verifyingActions(
   const affectsWeave = Boolean(commandOf(step)?.weave);
   if (affectsWeave && canRollBack(run)) actions.push(...rollbackAction(run, step));
   if (peerToStart !== undefined) actions.push(startAction(peerToStart));
-  // While the operator has nothing to do, an empty `does` hides the action from the panel. The key bar still has it.
-  actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
+  actions.push(help === null ? onlyInKeyBar(leaveAction(run)) : leaveAction(run));
   return actions;
 }
 
-/** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
-export const verifyingPanel = (
-  run: Run,
-  step: Step,
-  phase: PhaseOf<'verifying'>,
-  now: Millis,
-): DraftPanel => {
-  const progress = run.context && step.wait.progress?.(run.context);
-  const head = verifyingHeadline(run, step, Boolean(progress));
+/** Whether the command has failed, and its result is missing. It may yet come, which only the checks tell. */
+const hasCommandFailed = ({ heldSince, outcome }: PhaseOf<'verifying'>): boolean =>
+  heldSince === null && outcome !== null && !succeeded(outcome);
 
-  const statusLines = [...checkStatusLines(run, phase.checks, '◐')];
+function resultLines(run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): readonly DraftLine[] {
+  const lines = [...checkStatusLines(run, phase.checks, '◐')];
   if (phase.heldSince !== null && stableTime(step, run.context) > 0)
-    statusLines.push(stabilityLine(run, step, now - phase.heldSince));
-  for (const text of progress?.waitsFor ?? []) statusLines.push(indentedLine(text));
-  if (statusLines.length > 0) statusLines.push(line(''));
+    lines.push(stabilityLine(run, step, now - phase.heldSince));
+  if (hasCommandFailed(phase)) lines.push(indentedLine('The command failed: x shows its output.'));
+  return lines;
+}
 
+/** Returns the wait of a step for its postconditions, after its command or during a manual action. */
+export const verifyingWait = (run: Run, step: Step, phase: PhaseOf<'verifying'>, now: Millis): Wait => {
+  const { since, heldSince } = phase;
+  const progress = run.context && step.wait.progress?.(run.context);
   // `help` is what the operator must do before the result can come.
-  const help = progress?.help ?? null;
+  const { help = null, waitsFor = [] } = progress ?? {};
   const peerToStart = isOnlyWatching(run) ? help?.start : undefined;
-  const slowHostFactor = run.context ? waitFactor(run.context.view) : 1;
-  const whatComesNext = run.pausing
-    ? 'Pauses when this is true.'
-    : waitingAdvice(step, phase, now, slowHostFactor);
-  const advice = help === null ? whatComesNext : helpLine(help, Boolean(peerToStart));
-
-  const actions = verifyingActions(run, step, help, peerToStart);
-  const headline = line(head, { right: formatDuration(now - phase.since) });
-  return panel('busy', 'verifying', [headline, '', ...statusLines, advice], actions);
+  const usualTime = heldSince === null ? USUAL_TIME : Number.POSITIVE_INFINITY;
+  return {
+    title: 'verifying',
+    awaited: verifyingHeadline(run, step, Boolean(progress)),
+    since,
+    hosts: heldSince === null ? stepHosts(step) : [],
+    needs: startsWeave(step) ? 'links' : 'login',
+    seen: [...resultLines(run, step, phase, now), ...waitsFor.map((text) => indentedLine(text))],
+    obstacles: help ? [helpObstacle(help, Boolean(peerToStart))] : [],
+    outlook: help ? '' : verifyingOutlook(run, step, now - since >= usualTime),
+    usualTime: hasCommandFailed(phase) || step.action.kind === 'human' ? 0 : usualTime,
+    actions: verifyingActions(run, step, help, peerToStart),
+  };
 };
 
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */

@@ -1,28 +1,29 @@
-import { formatClock, formatDuration, plural } from '../../base/text/formatting.ts';
+import { formatDuration, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import type { AwaitedApplication } from '../checks/result.ts';
+import type { AwaitedApplication, CheckResult } from '../checks/result.ts';
 import { waivableResults } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { type Step, stopsWeave } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import {
-  type DraftPanel,
+  type DraftLine,
   indentedLine,
   leaveAction,
-  line,
-  panel,
+  onlyInKeyBar,
   panelAction,
   rollbackAction,
 } from './panel.ts';
+import type { Wait } from './wait.ts';
 
-// The panel of a step that waits for applications, and the question whether to go on without them.
+// The wait of a step for applications, and the question whether to go on without them.
 
 const MAX_SHOWN = 5;
+const MAX_FAILED = 3;
 
 /** After this time, a person should have a look. The change still goes on by itself. */
-const USUAL_WAIT: Millis = 300_000;
+const LONGEST_USUAL_WAIT: Millis = 300_000;
 
 /** Returns what the current step waits for, the failed ones first, and then those that will take longest. */
 const currentResults = (run: Run) =>
@@ -75,53 +76,62 @@ const failureTitle = ({ isHook }: AwaitedApplication): string =>
 
 const hasStopsLeft = (run: Run): boolean => allSteps(run).slice(run.at).some(stopsWeave);
 
-/** Builds the panel of a step that waits for applications; null if it doesn't. */
-export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel | null {
+type Awaited = readonly (CheckResult & { readonly awaited: AwaitedApplication })[];
+
+/** Says what was last seen of applications that have not failed. */
+function seenLines(run: Run, results: Awaited, most: number): readonly DraftLine[] {
+  const { due = [], away = [] } = Object.groupBy(results, ({ awaited }) =>
+    awaited.seemsWell && awaited.dueAt !== undefined ? 'due' : 'away',
+  );
+  const rows = away
+    .slice(0, most)
+    .flatMap(({ because, details, awaited }, index) => [
+      indentedLine(withLateCheck(run, because, awaited), 'plain', '◐ '),
+      ...(index === 0 ? detailLines(details) : []),
+    ]);
+  if (away.length > most) rows.push(indentedLine(`And ${away.length - most} more.`));
+  const checks = due.map(({ awaited }) => awaited);
+  if (checks.length > 0) rows.push(indentedLine(describeDueChecks(run, checks), 'plain', '◐ '));
+  return rows;
+}
+
+/** Sorts applications into those that need a person, and those that may yet come back. */
+export function sortApplications(run: Run, results: Awaited): Required<Pick<Wait, 'seen' | 'obstacles'>> {
+  const failed = results.filter(({ awaited }) => awaited.hasFailed).slice(0, MAX_FAILED);
+  const others = results.filter((result) => !failed.includes(result));
+  return {
+    obstacles: failed.map(({ because, details }, index) => ({
+      text: because,
+      details: index === 0 ? details : [],
+      hasFailed: true,
+    })),
+    seen: seenLines(run, others, failed.length > 0 ? MAX_FAILED - failed.length : MAX_SHOWN),
+  };
+}
+
+/** Returns the wait of a step for applications; null if it waits for none. */
+export function applicationsWait(run: Run, step: Step, since: Millis, now: Millis): Wait | null {
   const results = currentResults(run);
   const [first] = results;
   if (first === undefined) return null;
   const { hasFailed } = first.awaited;
-  const { due = [], away = [] } = Object.groupBy(results, ({ awaited }) =>
-    awaited.seemsWell && awaited.dueAt !== undefined ? 'due' : 'away',
-  );
-  const shown = away.slice(0, hasFailed ? 3 : MAX_SHOWN);
-  const rows = shown.flatMap(({ because, details, awaited }, index) => [
-    awaited.hasFailed
-      ? indentedLine(because, 'critical', '✖ ')
-      : indentedLine(withLateCheck(run, because, awaited), 'plain', '◐ '),
-    ...(index === 0 ? detailLines(details) : []),
-  ]);
-  if (away.length > shown.length) rows.push(indentedLine(`And ${away.length - shown.length} more.`));
-  if (due.length > 0)
-    rows.push(
-      indentedLine(
-        describeDueChecks(
-          run,
-          due.map(({ awaited }) => awaited),
-        ),
-        'plain',
-        '◐ ',
-      ),
-    );
-  const needsLook = hasFailed || waited > USUAL_WAIT;
+  const awaited = results.map((result) => result.awaited);
+  const { seen, obstacles } = sortApplications(run, results);
+  const isOverdue = !hasFailed && now - since > LONGEST_USUAL_WAIT;
   const meanwhile = hasStopsLeft(run) ? ' Until then, no other peer is stopped.' : '';
   const isAfterStart = step.action.kind === 'check-only';
-  return panel(
-    needsLook ? 'warning' : 'busy',
-    hasFailed ? ['waiting', failureTitle(first.awaited)] : 'waiting',
-    [
-      line(
-        `${isAfterStart ? 'Weave is back. ' : ''}Waiting for ${countAwaited(results.map(({ awaited }) => awaited))}.`,
-        {
-          right: formatClock(waited),
-        },
-      ),
-      '',
-      ...rows,
-      '',
-      `The change goes on by itself when all are back.${meanwhile}`,
-    ],
-    [
+  return {
+    title: hasFailed ? ['waiting', failureTitle(first.awaited)] : 'waiting',
+    awaited: `${isAfterStart ? 'Weave is back. ' : ''}Waiting for ${countAwaited(awaited)}.`,
+    since,
+    hosts: [...new Set(awaited.map(({ host }) => host))],
+    needs: 'applications',
+    seen,
+    obstacles: isOverdue
+      ? [{ text: `That has taken more than ${formatDuration(LONGEST_USUAL_WAIT)}. Look at what is missing.` }]
+      : obstacles,
+    outlook: `The change goes on by itself when all are back.${meanwhile}`,
+    actions: [
       panelAction(
         'waive',
         results.length === 1
@@ -129,11 +139,11 @@ export function waitingPanel(run: Run, step: Step, waited: Millis): DraftPanel |
           : 'go on without one of them, or without all',
         'go on without',
       ),
-      ...(needsLook ? rollbackAction(run, step) : []),
+      ...(hasFailed || isOverdue ? rollbackAction(run, step) : []),
       panelAction('check', '', 'check now'),
-      { ...leaveAction(run), does: '' },
+      onlyInKeyBar(leaveAction(run)),
     ],
-  );
+  };
 }
 
 /** Returns the question whether to go on without these applications, and what to know before answering it. */

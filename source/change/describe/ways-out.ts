@@ -1,46 +1,21 @@
-import { endSentence, hostsWithVerb, listHosts, upperFirst } from '../../base/text/formatting.ts';
+import { endSentence, listHosts, upperFirst } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
+import type { Move } from '../../cluster/members/moves.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
-import { hostsInTheWay, isUnreachable, reliesOnLeftOutHost, withoutHosts } from '../engine/absence.ts';
+import { hostsInTheWay, reliesOnLeftOutHost, withoutHosts } from '../engine/absence.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import { currentOutages } from '../engine/run-outages.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { canGiveUp, needsNoResume } from '../engine/stop-rules.ts';
 import { titleOfChange } from '../engine/titles.ts';
+import { debtorsOf } from '../history/debts.ts';
 import { summarizeProgress } from '../history/handover.ts';
-import { seemsDead } from '../history/next-change.ts';
-import { describeNextSteps, hostsToRemove, wayBackOf } from '../history/next-steps.ts';
+import { describeNextSteps, hostsToRemove, movesDuring, wayBackOf } from '../history/next-steps.ts';
+import { type FindObstacles, obstacleLines, silenceOf } from './obstacles.ts';
 import { type DraftPanel, line, type PanelAction, panelAction } from './panel.ts';
 
-// The two ways out of a step that doesn't come to an end: going on without a host, and giving the change up.
-
-/** Says how a host fails, as the dashboard would. */
-function describeSilentHost(run: Run, id: HostAddress): Message {
-  const { context } = run;
-  // No peer sees a host that has missed a new password, although it runs.
-  const mayHaveMissedRestart = currentOutages(run).some(({ host, isTogether }) => host === id && isTogether);
-  if (context === null || (seemsDead(context.view, id) && !mayHaveMissedRestart))
-    return msg`${hostRef(id)} is down.`;
-  if (isUnreachable(context, id))
-    return msg`SSH doesn't reach ${hostRef(id)}, but weave may still run there.`;
-  return msg`Weave on ${hostRef(id)} doesn't answer: ${lookUpHost(context, id).silence ?? 'no reply'}.`;
-}
-
-/** Returns the lines that say for which hosts the current step waits; none if it waits for none. */
-function waitingForHostsLines(run: Run): readonly Message[] {
-  const hosts = hostsInTheWay(run);
-  if (hosts.length === 0) return [];
-  const [first = ''] = hosts;
-  const problem =
-    hosts.length === 1
-      ? describeSilentHost(run, first)
-      : msg`${hostsWithVerb(hosts, "doesn't", "don't")} answer.`;
-  const it = hosts.length === 1 ? 'it' : 'them';
-  return [msg`${problem} This step waits for ${it}. Bring ${it} back, or go on without ${it}.`];
-}
+// The ways out of a step that doesn't come to an end: going on without a host, moving it, and giving the change up.
 
 /** Returns the action that gives a change up; none where a pause frees the lock as well. */
 function giveUpAction(run: Run, isShown: boolean): readonly PanelAction[] {
@@ -48,25 +23,44 @@ function giveUpAction(run: Run, isShown: boolean): readonly PanelAction[] {
   return [panelAction('give-up', isShown ? 'give up, and free the lock' : '', 'give up')];
 }
 
-/** Adds the ways out to the panel of the current step. Going on without a host takes the place of a skip. */
-export function withWaysOut(run: Run, shown: DraftPanel): DraftPanel {
+/** Returns the action that leads to `move`, if one of these hosts has a new address. */
+function moveAction(run: Run, hosts?: readonly HostAddress[]): readonly PanelAction[] {
+  const move = movesDuring(run).find(({ host }) => hosts?.includes(host) ?? true);
+  if (move === undefined) return [];
+  const label = msg`move ${hostRef(move.host)}`;
+  return [panelAction('move', msg`${run.ended ? '' : 'end this change, and '}${label}`, label)];
+}
+
+/** Adds the ways out to the actions of the current step. Going on without a host takes the place of a skip. */
+export function withExits(
+  run: Run,
+  given: readonly PanelAction[],
+  { isStuck }: { readonly isStuck: boolean },
+): readonly PanelAction[] {
   const hosts = hostsInTheWay(run);
-  const isStuck = shown.kind === 'bad' || shown.kind === 'unknown';
-  const actions = [...shown.actions, ...giveUpAction(run, isStuck || hosts.length > 0)];
-  if (hosts.length === 0) return { ...shown, actions };
+  const actions = [...given, ...giveUpAction(run, isStuck || hosts.length > 0)];
+  if (hosts.length === 0) return actions;
   const without = {
     ...panelAction('without', msg`go on without ${listHosts(hosts)}`, msg`without ${listHosts(hosts)}`),
     nameless: 'go on without',
   };
+  const others = actions.filter(({ action }) => !['skip', 'waive', 'override'].includes(action));
+  return [...moveAction(run, hosts), without, ...others];
+}
+
+/** Adds the ways out to the panel of a step that is no wait, and says why the hosts in its way are silent. */
+export function withWaysOut(run: Run, shown: DraftPanel, findObstacles: FindObstacles): DraftPanel {
+  const hosts = hostsInTheWay(run);
+  const actions = withExits(run, shown.actions, {
+    isStuck: shown.kind === 'bad' || shown.kind === 'unknown',
+  });
+  if (hosts.length === 0) return { ...shown, actions };
+  const found = findObstacles({ hosts, needs: 'login', since: 0 });
+  const obstacles = [...found, ...silenceOf(run, hosts, found, { canGoOn: true })];
   // The last line says what happens next, and doesn't know of the hosts.
   const reasons = shown.lines.slice(0, shown.shortTitle === 'failed' ? undefined : -1);
   const gap = isBlank(reasons.at(-1)?.text) ? [] : [line('')];
-  return {
-    ...shown,
-    kind: shown.kind === 'busy' ? 'warning' : shown.kind,
-    lines: [...reasons, ...gap, ...waitingForHostsLines(run).map((text) => line(text, { tone: 'warning' }))],
-    actions: [without, ...actions.filter(({ action }) => !['skip', 'waive', 'override'].includes(action))],
-  };
+  return { ...shown, lines: [...reasons, ...gap, ...obstacleLines(obstacles)], actions };
 }
 
 const isBlank = (text: Message | undefined): boolean => render(text ?? '') === '';
@@ -115,12 +109,21 @@ export function describeGivingUp(run: Run): readonly Message[] {
   ];
 }
 
+/** Returns the question whether to end a change for the move of a host. */
+export function describeMoving(run: Run, { host, to }: Move): readonly Message[] {
+  const owes = debtorsOf(run).some(({ address }) => address === host);
+  return [
+    msg`End "${titleOfChange(run)}", and plan the move of ${hostRef(host)} to ${to}?`,
+    `The move needs the lock, and restarts nothing.${owes ? ' It also runs the hook after-start there.' : ''} Check afterwards that the containers there are back.`,
+  ];
+}
+
 /** Returns the actions that open the plans to which an ended change leads on. */
 export function nextActions(run: Run): readonly PanelAction[] {
   if (run.ended?.how !== 'finished' && !run.isGivenUp) return [];
   const [dead] = hostsToRemove(run);
   const wayBack = run.isGivenUp ? wayBackOf(run) : null;
-  const actions: PanelAction[] = [];
+  const actions = [...moveAction(run)];
   if (dead !== undefined) {
     const label = msg`remove dead ${hostRef(dead)}`;
     actions.push(panelAction('remove-dead', msg`${label}: only if it is gone for good`, label));

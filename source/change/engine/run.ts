@@ -110,7 +110,7 @@ export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phas
 export type LockState =
   | { readonly kind: 'none' }
   | { readonly kind: 'held' }
-  | { readonly kind: 'suspended'; readonly why: string }
+  | { readonly kind: 'suspended'; readonly why: string; readonly since?: Millis }
   | { readonly kind: 'lost'; readonly why: string };
 
 /** The state of a change in progress. It is immutable: `transition` returns the next state. */

@@ -253,7 +253,12 @@ const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
 /** Applies a new state of the lock. A lost lock ends the run. */
 const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate => {
   if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return ignoreEvent(run);
-  const withNewLock = { ...run, lock, confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null };
+  const dated = lock.kind === 'suspended' ? { ...lock, since: now } : lock;
+  const withNewLock = {
+    ...run,
+    lock: dated,
+    confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null,
+  };
   const entry: RunJournalEntry = { kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' };
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')

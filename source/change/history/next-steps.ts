@@ -1,5 +1,6 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
+import { findMoves, type Move } from '../../cluster/members/moves.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
@@ -42,11 +43,19 @@ export function leftOutSubjects({ procedure, saved }: Run): readonly HostAddress
   return leftOutHosts.filter((id) => changedHosts(procedure).includes(id));
 }
 
+/** Returns the moves of the hosts that a change has lost sight of, because they have a new address. */
+export const movesDuring = ({ context, procedure }: Run): readonly Move[] =>
+  context === null || procedure.addressChange
+    ? []
+    : findMoves(context.view).filter(({ host }) => isUnreachable(context, host));
+
 /** The peers see a host for up to a minute after its death, so only SSH is asked. `remove-dead` checks the rest. */
 const isLostIn =
-  ({ context }: Run) =>
+  (run: Run) =>
   (id: HostAddress): boolean =>
-    context !== null && isUnreachable(context, id);
+    run.context !== null &&
+    isUnreachable(run.context, id) &&
+    !movesDuring(run).some(({ host }) => host === id);
 
 /** Returns the hosts that were lost during a change, and that somebody must remove unless they return. */
 export function hostsToRemove(run: Run): readonly HostAddress[] {

@@ -12,7 +12,7 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../weave/peer-report.ts';
-import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { type ClusterView, changesMembers, type PeerView } from '../cluster-view.ts';
 import type { HostReport } from '../ipam/owners.ts';
 
 // Detects hosts whose IP address has changed. The other peers dial the old address in vain, while the host itself
@@ -143,12 +143,12 @@ const guessMove = (
 
 /**
  * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another.
- * It finds none while a procedure works on one host, such as adding or removing it.
+ * It finds none while a change adds, removes or resets a host.
  */
 export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   const { peers, reports, removed, change } = view;
   const { directory, hostOf } = view.identities;
-  if (change?.target) return [];
+  if (changesMembers(change)) return [];
   const dead = deadAddresses(reports).filter((address) => isListed(view, address));
   if (dead.length === 0) return [];
   const linked = linkedPeers(view).filter(({ name }) => !removed.some((removal) => removal.name === name));

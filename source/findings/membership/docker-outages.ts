@@ -26,6 +26,7 @@ const byOutage = (peers: readonly Member[]) =>
 
 const outageFields = (peers: readonly Member[], outage: DockerOutage, ofWeave: string) => ({
   subject: ['docker', ...peers.map(({ id }) => id)],
+  ...(outage.kind !== 'starting' && outage.kind !== 'stopping' && { denies: 'docker' as const }),
   title: msg`Docker ${outage.state} on ${listHosts(peers)}`,
   because: `${ofWeave} ${outage.detail}`.trim(),
   remedy: adviceWithCommands(msg`${outage.advice} Run there:`, outage.commands),

@@ -57,6 +57,7 @@ const reportOwnKeys = (all: readonly Refused[], afterwards: Message) =>
     const [keys, verb] = refused.length === 1 ? ['key', is[0]] : ['keys', is[1]];
     return findingAbout(refused, {
       id: 'unseen',
+      denies: 'login',
       subject: [`${reason}-key`, ...refused.map(({ id }) => id)],
       title: msg`The host ${keys} of ${listHosts(refused)} ${verb}`,
       because: msg`${describeShown(shown)} ${because}${more}`,
@@ -71,6 +72,7 @@ const reportJumpHostKeys = (all: readonly Refused[], afterwards: Message) =>
     const { is, because, remedy } = TEXTS[key.is];
     return findingAbout(behind, {
       id: 'unseen',
+      denies: 'login',
       subject: [`${key.is}-jump-key`, ...behind.map(({ id }) => id)],
       title: `The host key of the jump host ${name} ${is[0]}`,
       because: msg`${name} showed ${clean(key.evidence, 1000)} ${because} The console can't reach ${listHosts(behind)} without it.`,

@@ -30,6 +30,7 @@ const reportMove = (context: FindingContext, { host, nickname, name, from, to, i
   return {
     ...common,
     id: isSure ? 'unseen' : 'not-in-config',
+    denies: 'login',
     aliases: isSure ? undefined : [from, who],
     title: `${who} is ${isSure ? '' : 'probably '}now at ${to}`,
     because: `Nothing answers at ${from}, and ${who} is linked from ${to}.`,

@@ -6,7 +6,11 @@ import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
-import { type ConnectionProblemKind, PRINT_HOST_KEYS } from '../../host/connection-problem.ts';
+import {
+  type ConnectionProblemKind,
+  isRefusedLogin,
+  PRINT_HOST_KEYS,
+} from '../../host/connection-problem.ts';
 import { describeUnitFailure } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -194,6 +198,18 @@ function adviseOnLostJumpPeer(silent: readonly Member[]): Message {
   return msg` This console reaches the others only through ${hostRef(jumpPeer.id)}. If that stays down, quit, and give --peers the address at which you log in to another peer.`;
 }
 
+/** Says whether silent peers show that they are up, so that no wait for their return would help. */
+function loginDenial(silent: readonly Member[]): Pick<RawFinding, 'subject' | 'denies' | 'mayPass'> {
+  const problems = silent.flatMap(({ host: { poll }, seenBy }) =>
+    poll?.kind === 'silent' && poll.why.layer === 'ssh' ? { ...poll.why, isSeen: seenBy.length > 0 } : [],
+  );
+  // Its own subject gives it its own age, apart from the time in which the host was down.
+  const denial = { subject: ['up', ...silent.map(({ id }) => id)], denies: 'login' } as const;
+  if (problems.some(isRefusedLogin)) return denial;
+  const isUp = problems.some(({ isSeen, answered, unasked }) => !unasked && (isSeen || answered));
+  return isUp ? { ...denial, mayPass: true } : {};
+}
+
 /**
  * Reports peers that SSH doesn't reach, whose answer can't be read, or whose login is still waiting. A peer
  * is called down only if no other peer sees it.
@@ -212,7 +228,7 @@ export const reportSilentPeers = (context: FindingContext) => {
   const reportUnseen = (
     peers: readonly HostAddress[],
     title: Message,
-    more?: Pick<RawFinding, 'subject' | 'symptom'>,
+    more?: Pick<RawFinding, 'subject' | 'symptom' | 'denies' | 'mayPass'>,
   ) => {
     const members = peers.flatMap((id) => findMember(context, id) ?? []);
     const seen = members.some(({ seenBy }) => seenBy.length > 0) ? ' Other peers still see it.' : '';
@@ -226,13 +242,19 @@ export const reportSilentPeers = (context: FindingContext) => {
   };
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
   const maybeUp = context.peers.filter((peer) => isSilent(peer) && !isDown(peer));
-  const silent = maybeUp.filter(({ host }) => !hostKeyFault(host)).map(({ id }) => id);
+  const silent = maybeUp.filter(({ host }) => !hostKeyFault(host));
+  const asking = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) === 'person');
   return [
     ...reportUnseen(down, msg`${hostsWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
     ...reportHostKeys(maybeUp, adviseOnLostJumpPeer(maybeUp)),
-    ...reportUnseen(silent, msg`No answer from ${listHosts(silent)}`),
+    ...reportUnseen(
+      silent.map(({ id }) => id),
+      msg`No answer from ${listHosts(silent)}`,
+      loginDenial(silent),
+    ),
     ...reportUnseen(waiting, msg`Still logging in to ${listHosts(waiting)}`, {
       subject: ['login', ...waiting],
+      ...(asking.length > 0 && { denies: 'login' }),
     }),
   ];
 };

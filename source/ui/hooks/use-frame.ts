@@ -10,6 +10,7 @@ import type { Answerable } from '../shown-frame.ts';
 export type Frame = Answerable & {
   readonly content: ScreenContent;
   readonly need: Attention;
+  readonly interruptsWait: boolean;
   /** Labels of the menu; none on other screens. */
   readonly menu: readonly string[];
 };

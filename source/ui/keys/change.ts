@@ -2,7 +2,7 @@ import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { hasNoNewCause } from '../../change/checks/result.ts';
 import type { ChangeAction } from '../../change/describe/panel.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
-import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
+import { describeGivingUp, describeGoingOn, describeMoving } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
 import type { Run } from '../../change/engine/run.ts';
@@ -11,9 +11,10 @@ import { canGiveUp, hasChangedNothing } from '../../change/engine/stop-rules.ts'
 import { stepsTitle } from '../../change/engine/tasks.ts';
 import { renderForRun, withFullNames } from '../../change/engine/titles.ts';
 import { type NextChange, removalOfDead } from '../../change/history/next-change.ts';
-import { hostsToRemove, wayBackOf } from '../../change/history/next-steps.ts';
+import { hostsToRemove, movesDuring, wayBackOf } from '../../change/history/next-steps.ts';
 import type { Arguments } from '../../change/params.ts';
 import { procedures } from '../../change/procedures/index.ts';
+import { movePeer } from '../../change/procedures/move.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import { trafficOf } from '../../change/steps/step.ts';
@@ -171,6 +172,30 @@ const openNextPlan = (ui: Ui, nextOf: (run: Run) => NextChange | null) => {
 
 const removeDeadHost = (ui: Ui) =>
   openNextPlan(ui, (run) => hostsToRemove(run).map(removalOfDead)[0] ?? null);
+
+/** Opens the plan that records the new address of a host. A change that waits for that host must end first. */
+const moveHost = (ui: Ui) => {
+  const { change } = ui.maintenance.current();
+  if (change === null) return;
+  const { run, reason } = change.snapshot();
+  const [move] = movesDuring(run);
+  if (move === undefined) return ui.say(screenChangedNotice);
+  const args = { host: move.from, address: move.to };
+  const openPlan = () =>
+    void change.ended.then(() => openChangePlan(ui, { kind: movePeer.kind, args, reason }));
+  if (run.ended !== null) return openPlan();
+  ui.ask({
+    about: describeMoving(run, move).map((text) => renderForRun(run, text)),
+    prompt: 'end it',
+    yes: true,
+    decides: true,
+    onAnswer: () => {
+      change.send({ kind: 'give-up' });
+      if (change.snapshot().run.isGivenUp) openPlan();
+      else ui.say(screenChangedNotice);
+    },
+  });
+};
 
 const toggleChecks: Update = (state) => {
   if (state.at.screen !== 'change') return state;
@@ -348,6 +373,7 @@ export const changeKeys: readonly KeyBinding[] = [
   panelActionKey('cancel', 'esc', 'cancel a plan', cancelPlan),
   panelActionKey('close', 'enter', 'back to the dashboard, after the end', runUpdate(goHomeAfterChange)),
   panelActionKey('remove-dead', 'D', 'after the end: remove a host that has died', removeDeadHost),
+  panelActionKey('move', 'M', 'move a host that has come back with a new address', moveHost),
   panelActionKey('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 

@@ -68,7 +68,7 @@ describe('a host that misses the restart of a new password', () => {
       ✔ All peers have the same IP range (checked without h3)
       ✔ All peers encrypt, or none does (checked without h3)
 
-      SSH doesn't reach h3, but weave may still run there. This step waits for it. Bring it back, or go on without it."
+      ▲ SSH doesn't reach h3, but weave may still run there. This step waits for it. Bring it back, or go on without it."
     `);
     const { lines } = buildExitSummary({ model: change.snapshot(), isLocking: false }, '');
     expect(JSON.stringify(lines)).toMatch(

@@ -14,7 +14,7 @@ it('knows what a person is needed for', () => {
   const { running, priming, typed, failed, done, paused } = changes;
   expect([running, priming, typed, failed, done, paused].map((change) => during(change()))).toEqual([
     'wait',
-    'wait',
+    'verifying: Start h3 or h4 or h5 (R). Until then it waits.',
     'decide: Disable and reset weave on h3?',
     'failed: Add h6 to PEERS on h1',
     'done: Add h6: done. Containers can talk.',
@@ -44,4 +44,20 @@ it.each([
   expect(text.split('\u0007')).toHaveLength(rings + 1);
   expect(text.includes(']2;weave-console: decide: Reset weave on h3?')).toBe(titled);
   expect(text.endsWith('[23;2t')).toBe(titled);
+});
+
+it('calls a person at once to a wait that needs them, and only once if its obstacle comes and goes', () => {
+  let [written, now] = ['', 0];
+  const tell = createAttentionSignal(
+    (text) => {
+      written += text;
+    },
+    () => now,
+    true,
+  );
+  for (; now < 20_000; now += 5_000) {
+    tell('wait');
+    tell('running: The container shop on h2 keeps failing.', true);
+  }
+  expect(written.split('\u0007')).toHaveLength(2);
 });

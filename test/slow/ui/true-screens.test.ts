@@ -54,7 +54,7 @@ it('offers no R while a new cluster waits for a stopped peer: its lock must stay
     steps,
     now,
   );
-  expect(lines.at(-1)?.text).toBe('Start h3 or h4 or h5 by hand, with systemctl. Until then it waits.');
+  expect(lines[2]?.text).toBe('▲ Start h3 or h4 or h5 by hand, with systemctl. Until then it waits.');
   expect(actions.map(({ label }) => label)).toEqual(['pause', 'give up']);
 });
 

@@ -1,8 +1,7 @@
 import { renderToString } from 'ink';
 import { createElement } from 'react';
 import { describeChange } from '../../../source/change/describe/describe.ts';
-import { describeLikelyCause } from '../../../source/findings/likely-cause.ts';
-import { describeOpenFindings } from '../../../source/findings/open-findings.ts';
+import { findingsForPanel } from '../../../source/findings/change-panel.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import type { Model } from '../../../source/session/model.ts';
 import { Screen as ScreenComponent } from '../../../source/ui/components/screen.tsx';
@@ -63,8 +62,7 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
             ticket: shown.ticket ?? '',
             log: change.log,
             lockExit: change.lockExit,
-            likelyCause: (blocks) => describeLikelyCause(shown.model.view, change.run.procedure, blocks),
-            openFindings: () => describeOpenFindings(shown.model.view, change.run.procedure),
+            ...findingsForPanel(shown.model, change.run),
           }),
     lock: { ...unknownLock, view: { kind: 'free' }, ...shown.lock },
     state: stateOf(shown),

@@ -68,7 +68,9 @@ describe('a host that dies during a change', () => {
   ])('is named by a step %s, which offers to go on without it', (_, play) => {
     const change = play();
     expect(hostsInTheWay(change.snapshot().run)).toEqual([host('h2')]);
-    expect(panelOf(change).lines.at(-1)?.text).toMatch(/h2.* This step waits for it\./);
+    expect(panelOf(change).lines.map(({ text }) => text)).toContainEqual(
+      expect.stringMatching(/h2.* This step waits for it\./),
+    );
     expect(actionsOf(change)).toEqual(expect.arrayContaining(['without', 'give-up']));
     expect(actionsOf(change)).not.toContain('override');
   });
