@@ -350,6 +350,34 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     expect(readFileSync(file('lock.json'), 'utf8')).toBe(`${serializeRecord(record)}\n`);
   });
 
+  it('lets no older write undo a newer one, and still logs its note', async () => {
+    const held = await lease();
+    await swap();
+    const stalled = request({ expected: { kind: 'own', prefix }, record: `${prefix} older`, note: 'older' });
+    await swap({ expected: { kind: 'own', prefix }, record: `${prefix} newer` });
+    held.channel.write(stalled);
+    await held.said(`weave-console-lease wrote ${writeCount - 1} `);
+    expect(['lock.json', 'lock.log'].map((name) => readFileSync(file(name), 'utf8'))).toEqual([
+      `${prefix} newer\n`,
+      'older\n',
+    ]);
+  });
+
+  it('lands no write of a lease that a later one with the same token has followed', async () => {
+    const first = await lease();
+    await swap();
+    const guard = spawn('flock', [file('lock.guard'), 'sh', '-c', 'echo held; cat']);
+    await once(guard.stdout, 'data');
+    const late = swap({ expected: { kind: 'own', prefix }, record: `${prefix} late` });
+    first.channel.end();
+    await first.said('weave-console-lease over');
+    spawnSync('flock', ['-w', '2', join(folders.runtimeDir, 'lock'), 'true']);
+    await lease();
+    guard.stdin.end();
+    expect(await late).not.toBe('swapped');
+    expect(await swap({ expected: { kind: 'own', prefix } })).toBe('swapped');
+  });
+
   it('swaps what is expected and nothing else', async () => {
     await lease();
     expect(await swap({ expected: { kind: 'own', prefix } })).toBe('differs');

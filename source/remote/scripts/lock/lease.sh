@@ -45,7 +45,7 @@ read_record() {
 # start_write NUMBER KIND BYTES: reads the rest of a request, and fails unless it is whole. The write runs in the
 # background, so that a slow disk holds up no heartbeat.
 start_write() {
-  kind=$2
+  number=$1 kind=$2
   read_input value && read_input note && read_record "$3" || return 1
   # The writer is a grandchild: the signal at the end of a child makes the `read` of busybox drop what it has read.
   (
@@ -105,6 +105,7 @@ for file in "$lease" "$@"; do
   *) refuse cannot ;;
   esac
 done
+{ echo $$ >"$runtime/holder"; true >"$runtime/written"; } 2>/dev/null
 for file in "$lease" "$@"; do printf "%s\n" "$token" >"$file" || refuse cannot; done
 printf "%s\n" "${notice_text-}" >"$notice"
 reply held
