@@ -16,12 +16,18 @@ import {
   parseConfig,
   readConfigFile,
 } from '../disk/config.ts';
-import { type ClusterConfig, colors } from '../disk/config-schema.ts';
+import { type ClusterConfig, colors, normalizeColor } from '../disk/config-schema.ts';
 import { describeFileError } from '../disk/files.ts';
 import { addCluster, removeCluster, replaceConfig } from '../disk/save-config.ts';
 import { entryForDestination } from './cluster/destination.ts';
 import { printAndSucceed, requireTerminal } from './console/terminal.ts';
 import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';
+
+function colorOption(): Option {
+  const option = new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors);
+  const requireChoice = option.parseArg;
+  return option.argParser((text) => requireChoice?.(normalizeColor(text), ''));
+}
 
 const NEW_CONFIG_TEMPLATE = `{
   "schema": 1,
@@ -78,7 +84,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .option('--hosts <LIST>', 'its peers and spares, each as [USER@]HOST; comma-separated', parseList)
     .addOption(legacyListOption('--peers <LIST>'))
     .addOption(legacyListOption('--spares <LIST>'))
-    .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
+    .addOption(colorOption())
     .option('--read-only', 'refuse all changes to this cluster')
     .action((name: string, options: FileOption & HostListOptions, command: Command) => {
       const {

@@ -85,10 +85,17 @@ export type HostEntry = z.infer<typeof host>;
 /** Colours for the name of a cluster. */
 export const colors = ['red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white', 'gray'] as const;
 
+export const normalizeColor = (text: string): string => text.trim().toLowerCase();
+
+const color = z.preprocess(
+  (given) => (typeof given === 'string' ? normalizeColor(given) : given),
+  z.enum(colors),
+);
+
 const hosts = z.array(host).min(1, 'needs at least one host').max(1000);
 
 const cluster = z.strictObject({
-  color: z.enum(colors).optional(),
+  color: color.optional(),
   readOnly: z.boolean().optional(),
   intervalMs: z.int().min(200).max(3_600_000).optional(),
   quietMs: z.int().min(0).max(5_000).optional(),

@@ -29,6 +29,11 @@ const hosts = (...addresses: string[]) => addresses.map((address) => ({ address 
 const config = (cluster: object): string => JSON.stringify({ schema: 1, clusters: { prod: cluster } });
 
 describe('the config file', () => {
+  it.each(['RED', ' red ', 'Red'])('takes the colour "%s"', (color) => {
+    const loaded = loadConfig(file('color.json', config({ color, hosts: hosts('10.0.0.11') })));
+    expect(loaded?.config.clusters.prod?.color).toBe('red');
+  });
+
   it('has defaults for all settings', () => {
     const loaded = loadConfig(file('good.json', config({ hosts: hosts('10.0.0.11') })));
     const cluster = loaded?.config.clusters.prod;
