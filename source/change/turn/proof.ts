@@ -1,7 +1,12 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { withWaitForApplications } from '../applications/watch.ts';
-import { captureBaseline, trafficAsBefore, warnOfTrafficFaults } from '../checks/network/traffic.ts';
+import {
+  captureBaseline,
+  captureOldFaults,
+  trafficAsBefore,
+  warnOfTrafficFaults,
+} from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { withReadyHookAfter } from '../hooks/ready.ts';
 import { checkStep, commandOf, type Step } from '../steps/step.ts';
@@ -64,6 +69,7 @@ const trafficTestStep = (
     why: 'Its traffic must be at least as good as before, and its containers back.',
     action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
     preconditions: [trafficAsBefore, warnOfNewFallbacks],
+    saveState: (context) => captureOldFaults(context, id),
     // A test changes nothing. So if the change can safely be given up before the next step, it can be here, too.
     abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
   });

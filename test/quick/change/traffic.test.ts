@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { msg } from '../../../source/base/text/message.ts';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { failedAsBefore } from '../../../source/change/checks/network/traffic.ts';
 import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
@@ -120,6 +121,14 @@ describe('traffic', () => {
   ])('after a start %s', (_, before, after, level) => {
     for (const step of [`traffic:${H2}`, 'summary'])
       expect(said(step, 'traffic', tested(after, baseline(before)))).toMatch(new RegExp(`^${level}:`));
+  });
+
+  it.each([
+    ['fails as before', cutOff, true],
+    ['is mended', fine, false],
+  ])('that %s after a start is remembered for the checklist', (_, after, expected) => {
+    const saved = stepOf(restart, `traffic:${H2}`).saveState?.(tested(after, baseline(cutOff))) ?? {};
+    expect(failedAsBefore(saved, H2)).toBe(expected);
   });
 
   it.each([

@@ -222,3 +222,16 @@ export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) =>
   if (untested.length > 0) return inconclusive(joinMessages(untested));
   return trafficVerdict(test) === 'ok' ? null : unchecked('Traffic is no worse than before the change.');
 });
+
+/** The hosts after whose start the traffic still had a fault from before the change. */
+const oldFaultState = defineState({ hosts: listField('traffic-as-before') });
+
+export const failedAsBefore = (saved: SavedState, id: HostAddress): boolean =>
+  oldFaultState.read(saved).hosts?.includes(id) === true;
+
+/** Notes whether the test of a host, which has no new fault, still shows an old one. */
+export function captureOldFaults(context: CheckContext, id: HostAddress): SavedState {
+  const test = context.traffic && withoutContainerFaults(context.traffic.test, () => true);
+  if (!test || describeTrafficFaults(test, context).length === 0) return {};
+  return oldFaultState.write({ hosts: [...(oldFaultState.read(context.saved).hosts ?? []), id] });
+}
