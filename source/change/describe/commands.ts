@@ -114,7 +114,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
 /** Describes a group of steps for people: its title, its purpose and its effects. */
 const summaryLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] => [
   line(msg`${stepsTitle(run, steps)}. ${steps[0]?.why ?? ''}`),
-  ...effectLines(run, steps).filter(({ text }) => text !== ''),
+  ...effectLines(run, steps, 'command-page').filter(({ text }) => text !== ''),
   ...steps
     .filter((step) => step.action.kind === 'command' && describeInvocation(run, step).length === 0)
     .map((step) => indentedLine(`The command for ${formatStepHosts(run, [step])} is not known yet.`)),

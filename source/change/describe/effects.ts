@@ -2,6 +2,7 @@ import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
 import { allHostRefs, type Message, messageKey, msg, pathRef } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
+import type { Command } from '../../remote/command.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { hostCount } from '../engine/tasks.ts';
@@ -40,40 +41,65 @@ const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
   return commandOf(step)?.file?.knownAs?.(context) ?? null;
 };
 
+/** Where effects are shown. A question names a hook without its line, and only a printed plan collapses no file. */
+type Place = 'question' | 'command-page' | 'printed-plan';
+
+/** Returns the lines of a step's commands. Each part names its hosts, unless it is for all of the step, or of `among`. */
+function commandLines(run: Run, step: Step, place: Place, among?: number): readonly DraftLine[] {
+  const commands = (run.context === null ? [] : stepCommands(step, run.context)).map(({ on, command }) => {
+    const texts: NonNullable<Command['brief']> = (place === 'question' && command.brief) || command;
+    return { on, lead: texts.lead, says: texts.says, does: texts.does };
+  });
+  type Shown = (typeof commands)[number];
+  const linesBy = (
+    keyOf: (one: Shown) => unknown,
+    toLines: (one: Shown, hosts: string) => readonly DraftLine[],
+  ) =>
+    groupsBy(commands, keyOf).flatMap((group) =>
+      toLines(group[0], group.length < (among ?? commands.length) ? formatStepHosts(run, group) : ''),
+    );
+  const sentence = (text: Message | undefined, hosts: string) =>
+    text === undefined ? [] : [indentedLine(hosts ? msg`On ${hosts}: ${text}` : text)];
+  return [
+    ...linesBy(
+      ({ lead = '' }) => messageKey(lead),
+      ({ lead }, hosts) => sentence(lead, hosts),
+    ),
+    ...linesBy(
+      ({ says, does = '' }) => `${says} ${messageKey(does)}`,
+      ({ says, does }, hosts) => [
+        ...(says === undefined ? [] : [pastedLine(`$ ${says}${hosts && `   # ${hosts}`}`)]),
+        ...sentence(does, hosts),
+      ],
+    ),
+  ];
+}
+
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
-const stepEffectLines = (run: Run, step: Step, isInFull = false): readonly DraftLine[] => {
+const stepEffectLines = (run: Run, step: Step, place: Place, among?: number): readonly DraftLine[] => {
   if (step.action.kind === 'human') return [indentedLine(endSentence(step.action.instruction))];
   const diff = run.context && stepDiff(step, run.context);
-  if (diff && !isInFull && isCollapsedFile(run, step, diff.lines))
+  if (diff && place !== 'printed-plan' && isCollapsedFile(run, step, diff.lines))
     return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.lines.length} lines`)];
   if (diff && diff.lines.length > 0) return diffLines(diff);
-  const commands = run.context === null ? [] : stepCommands(step, run.context);
-  const groups = groupsBy(commands, ({ command }) => `${command.says} ${messageKey(command.does ?? '')}`);
-  const commandLines = groups.flatMap((group) => {
-    const { says, does } = group[0].command;
-    const hosts = groups.length > 1 ? formatStepHosts(run, group) : '';
-    return [
-      ...(says === undefined ? [] : [pastedLine(`$ ${says}${hosts && `   # ${hosts}`}`)]),
-      ...(does === undefined ? [] : [indentedLine(hosts ? msg`On ${hosts}: ${does}` : does)]),
-    ];
-  });
   const proviso = commandOf(step)?.proviso;
-  return proviso ? [indentedLine(proviso), ...commandLines] : commandLines;
+  return [...(proviso ? [indentedLine(proviso)] : []), ...commandLines(run, step, place, among)];
 };
 
 /** Whether a step has an instruction, a diff or a command to show. */
-export const hasKnownEffect = (run: Run, step: Step): boolean => stepEffectLines(run, step).length > 0;
+export const hasKnownEffect = (run: Run, step: Step): boolean =>
+  stepEffectLines(run, step, 'question').length > 0;
 
 /** Groups the steps that have the same effect on the same file. */
-const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[] =>
-  groupsBy(steps, (step) => JSON.stringify([shownPath(run, step) ?? '', stepEffectLines(run, step)]));
+const groupByEffect = (run: Run, steps: readonly Step[], place: Place): readonly Group<Step>[] =>
+  groupsBy(steps, (step) => JSON.stringify([shownPath(run, step) ?? '', stepEffectLines(run, step, place)]));
 
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
-  groupByEffect(run, steps).map(([step, ...same]) => ({
+  groupByEffect(run, steps, 'question').map(([step, ...same]) => ({
     hosts: [step, ...same].flatMap((member) => receivingHosts(member, run.context)),
     ...(commandOf(step)?.file && { file: shownPath(run, step) }),
-    lines: renderPanelLines(run, stepEffectLines(run, step)).map(({ text }) => text),
+    lines: renderPanelLines(run, stepEffectLines(run, step, 'question')).map(({ text }) => text),
     // If the operator saw only a line count, the log also keeps the lines that were counted.
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
@@ -96,11 +122,11 @@ function effectHeading(run: Run, group: Group<Step>, all: readonly Step[]): read
   return [indentedLine(`on ${hosts}${together}:`)];
 }
 
-/** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. `isInFull` collapses no file. */
-export const effectLines = (run: Run, steps: readonly Step[], isInFull = false): readonly DraftLine[] =>
-  groupByEffect(run, steps).flatMap((same) => {
+/** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
+export const effectLines = (run: Run, steps: readonly Step[], place: Place): readonly DraftLine[] =>
+  groupByEffect(run, steps, place).flatMap((same) => {
     const [first] = same;
-    const effect = stepEffectLines(run, first, isInFull);
+    const effect = stepEffectLines(run, first, place);
     const heading = effectHeading(run, same, steps);
     if (heading.length === 0) return effect.length === 0 ? [] : [...effect, line('')];
     // A heading with nothing below it is shown only while the command isn't known, so that its hosts are still named.
@@ -108,6 +134,22 @@ export const effectLines = (run: Run, steps: readonly Step[], isInFull = false):
     if (effect.length === 0 && isCommandKnown) return [];
     return [...heading, ...effect, line('')];
   });
+
+/**
+ * Describes what a question confirms. The steps of one host, or of a restart of several together, read as one script,
+ * since the title names their hosts.
+ */
+export function questionEffectLines(run: Run, steps: readonly Step[]): readonly DraftLine[] {
+  const [first] = steps;
+  const isRestartTogether = commandOf(first)?.weave === 'restarts' && steps.every(({ on }) => on === null);
+  const isScript = hostCount(steps) <= 1 ? !steps.some((step) => commandOf(step)?.file) : isRestartTogether;
+  if (first === undefined || !isScript) return effectLines(run, steps, 'question');
+  const among = receivingHosts(first, run.context).length;
+  const lines = groupByEffect(run, steps, 'question').flatMap(([step]) =>
+    stepEffectLines(run, step, 'question', among),
+  );
+  return lines.length === 0 ? [] : [...lines, line('')];
+}
 
 /** Returns the full content of the new files for which the question shows only a line count. */
 export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>

@@ -37,12 +37,20 @@ const IRREVERSIBLE = "can't be undone";
 const ROW_COLUMNS = 72 - LABEL_WIDTH;
 const ROW_LINES = 9;
 
+/** The lines about a change that leave the rows all their room. */
+const ABOUT_LINES = 2;
+
 /** Returns what will happen. The first rows get a second line for their names while there is room. */
 function rowLines(run: Run): readonly DraftLine[] {
   const rows = planRows(run);
   const say = (text: Message) => renderForRun(run, text);
-  const heightOf = (text: Message) => fillLines({ text: say(text) }, ROW_COLUMNS).length;
-  let spare = ROW_LINES - rows.reduce((sum, { text }) => sum + heightOf(text(0)), 0);
+  const heightOf = (text: Message, columns = ROW_COLUMNS) => fillLines({ text: say(text) }, columns).length;
+  const about = aboutLines(run).reduce<number>(
+    (sum, text) => sum + heightOf(text, ROW_COLUMNS + LABEL_WIDTH),
+    0,
+  );
+  let spare =
+    ROW_LINES - Math.max(0, about - ABOUT_LINES) - rows.reduce((sum, { text }) => sum + heightOf(text(0)), 0);
   return rows.map((row) => {
     const least = heightOf(row.text(0));
     const needsMore = spare > 0 && heightOf(row.text(2)) > least;

@@ -113,7 +113,7 @@ function taskLines(run: Run, tasks: readonly Task[], task: Task, toLines: Printe
   const note = task.note === '' ? '' : ` (${task.note})`;
   const lines = [...toLines(msg`${number}  ${task.title}${note}`)];
   const knownSteps = task.steps.filter((step) => hasKnownEffect(run, step));
-  for (const { text, keep: isVerbatim } of effectLines(run, knownSteps, true)) {
+  for (const { text, keep: isVerbatim } of effectLines(run, knownSteps, 'printed-plan')) {
     if (text === '') continue;
     if (isVerbatim) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
     else lines.push(...toLines(text, '     '));

@@ -9,7 +9,7 @@ import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/ta
 import { formatStepHosts, renderForRun, withFullNames } from '../engine/titles.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';
-import { detailLines, effectLines, effectsForLog } from './effects.ts';
+import { detailLines, effectsForLog, questionEffectLines } from './effects.ts';
 import {
   type DraftPanel,
   indentedLine,
@@ -149,12 +149,18 @@ function undoLines(run: Run, steps: readonly Step[]) {
   return mergeUndos(undos).map((text, index) => line(index === 0 ? msg`Undo: ${text}` : text));
 }
 
-/** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
+/** Builds the panel that asks to confirm a step or a group of steps, with their outage, their effects, and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const needsTypedWord = step.confirmWord !== undefined;
   const asked = askedSteps(run, phase);
   const title = questionTitle(run, step, asked);
   const outage = describeOutage(run, asked);
+  const risks = [
+    outage,
+    describeStoppedContainers(run.context, asked),
+    describeUnfinishedStop(asked),
+    describeLostNewHosts(run),
+  ].flatMap((risk) => (risk ? indentedLine(risk, 'warning', '▲ ') : []));
   // If a failure has started a rollback, the question begins with it, unless this step is being retried.
   const rollbackCause = run.sent.has(step.id) ? undefined : run.rollbackCause;
   const groupReason = hasGroupTitle(run, asked) ? step.group?.why : undefined;
@@ -167,15 +173,10 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
       ...(rollbackCause ? [line(rollbackCause, { tone: 'critical', label: '✖ ' }), ''] : []),
       renderForRun(isHighRisk ? withFullNames(run) : run, msg`${title}?`),
       '',
+      ...(risks.length > 0 ? [...risks, ''] : []),
       ...fallbackReasonLines(run, asked),
-      ...effectLines(run, asked),
+      ...questionEffectLines(run, asked),
       indentedLine(groupReason || step.why),
-      ...[
-        outage,
-        describeStoppedContainers(run.context, asked),
-        describeUnfinishedStop(asked),
-        describeLostNewHosts(run),
-      ].flatMap((risk) => (risk ? indentedLine(risk, 'warning', '▲ ') : [])),
       ...detailLines(run.context ? step.advice?.(run.context) : []),
     ],
     answerActions(run, step, phase, outage),

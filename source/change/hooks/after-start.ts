@@ -63,10 +63,12 @@ export function afterStartStep(
   const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
   const hasFailed = (id: HostAddress, context: CheckContext) => Boolean(hooksOn(context, id)?.debt?.failure);
   // Whoever tries again has been told of a unit that is down.
-  const command = (host: HostConfig, context: CheckContext) =>
-    afterStartCommand(host, occasion, {
+  const command = (host: HostConfig, context: CheckContext) => ({
+    ...afterStartCommand(host, occasion, {
       awaitsUnits: awaitsUnits(host.address) && !hasFailed(host.address, context),
-    });
+    }),
+    brief: { does: 'The hook after-start runs once weave is back.' },
+  });
   const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
   const { on, group } = start;
   return step({

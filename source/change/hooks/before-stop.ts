@@ -29,7 +29,14 @@ import {
   requireHost,
   type Step,
 } from '../steps/step.ts';
-import { type ChangeScope, isMaintenance, type Turn, takesPeerOut, turnHosts } from '../steps/turn.ts';
+import {
+  type ChangeScope,
+  isMaintenance,
+  startOf,
+  type Turn,
+  takesPeerOut,
+  turnHosts,
+} from '../steps/turn.ts';
 import { canDrain } from './checks.ts';
 import { saveDebts, savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
@@ -95,8 +102,16 @@ function withDrainShown(action: CommandAction, step: Step, turn: Turn, change: C
     if (beforeStop === undefined || isShownEarlier || awaitsStop(context, on, change.id)) return {};
     const sequel = afterStart === undefined ? '' : ', and after-start runs';
     const note = `If before-stop fails or takes over ${TIME_LIMIT}, weave is left alone${sequel}.`;
+    // The question of a host that starts again names after-start anyway.
+    const lead = startOf(turn)
+      ? `The hook before-stop must pass within ${TIME_LIMIT}, or weave is left alone.`
+      : `The hook before-stop runs first. ${note}`;
     const hook = hookLine({ address: on }, 'before-stop', occasionOf(turn, change));
-    return { says: says ? `${hook} && ${says}` : hook, does: does ? msg`${does} ${note}` : note };
+    return {
+      says: says ? `${hook} && ${says}` : hook,
+      does: does ? msg`${does} ${note}` : note,
+      brief: { lead, says, does },
+    };
   });
 }
 

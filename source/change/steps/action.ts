@@ -191,7 +191,7 @@ export const parallelAction = (
 export function withShownCommands(
   action: CommandAction,
   on: HostAddress | null,
-  show: (sent: HostCommand, context: CheckContext) => Pick<Command, 'says' | 'does'>,
+  show: (sent: HostCommand, context: CheckContext) => Pick<Command, 'says' | 'does' | 'brief'>,
 ): CommandAction {
   const shown = (sent: HostCommand, context: CheckContext) => ({ ...sent.command, ...show(sent, context) });
   const { parallel } = action;

@@ -151,8 +151,11 @@ function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly 
 /** The actions whose label on the key bar says enough. */
 const obviousActions = ['ticket', 'cancel', 'copy', 'close', 'pause', 'check'];
 
-/** Returns a panel without its obvious keys, and then without its last blank lines, if that spares the scrolling. */
-function fitPanel(context: ScreenContext, panel: Panel, room: number): Panel {
+/**
+ * Returns a panel without its obvious keys, and then without its last blank lines, if that spares the scrolling: at best
+ * also that of the `below` lines under it.
+ */
+function fitPanel(context: ScreenContext, panel: Panel, room: number, below: number): Panel {
   const actions = panel.actions.map((offer) =>
     obviousActions.includes(offer.action) ? { ...offer, does: '' } : offer,
   );
@@ -161,7 +164,9 @@ function fitPanel(context: ScreenContext, panel: Panel, room: number): Panel {
     .toReversed()
     .map((from) => panel.lines.filter(({ text }, at) => text !== '' || at < from));
   const forms = [panel, ...[panel.lines, ...tighter].map((lines) => ({ ...panel, actions, lines }))];
-  return forms.find((form) => paneHeight(changePane(context, form, null)) <= room) ?? panel;
+  const firstWithin = (height: number) =>
+    forms.find((form) => paneHeight(changePane(context, form, null)) <= height);
+  return firstWithin(room - below) ?? firstWithin(room) ?? panel;
 }
 
 /** Returns the text for a ticket. It has the warnings that the last screen only counts. */
@@ -209,9 +214,9 @@ export function changeScreen(
 
   const { room, withProgress } = layOutProgress(context, change);
   const isPlan = change.run.lock.kind === 'none';
-  const panel = dialogLines === null ? fitPanel(context, context.panel, room) : context.panel;
+  const below = isPlan ? [] : linesBelowPane(context, change.run, context.panel);
+  const panel = dialogLines === null ? fitPanel(context, context.panel, room, below.length) : context.panel;
   const pane = changePane(context, panel, dialogLines);
-  const below = isPlan ? [] : linesBelowPane(context, change.run, panel);
   // What the copy key copies.
   const subject = {
     name: 'the change',

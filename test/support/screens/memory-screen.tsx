@@ -30,10 +30,14 @@ const propsOf = ({ session, service, ports }: Console): ClusterProps => ({
 });
 
 /** Shows the real screens of a console on the site in memory. Time passes only in `until`, and never while a frame is drawn. */
-export const openMemoryScreen = (site: MemorySite, console: Console, opening?: Opening) => {
+export const openMemoryScreen = (
+  site: MemorySite,
+  console: Console,
+  opening?: Opening,
+  size = { cols: 140, rows: 44 },
+) => {
   const terminal = new xterm.Terminal({
-    cols: 140,
-    rows: 44,
+    ...size,
     allowProposedApi: true,
     convertEol: true,
     scrollback: 0,
