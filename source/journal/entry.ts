@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { tryParseJson } from '../base/text/json.ts';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
-import { loggedAddressChange, loggedDowntime, loggedOutage } from './outage.ts';
+import { loggedAddressChange, loggedDowntime, loggedJointOutage, loggedOutage } from './outage.ts';
 
 // The format of the journal: the log that this machine keeps of a change, with one JSON entry
 // on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
@@ -182,6 +182,8 @@ const closed = entrySchema('closed', {
   proved: z.boolean().optional(),
   /** The applications that have ended during the change, and held nothing up. */
   ended: text.optional(),
+  /** Those of this session. */
+  jointOutages: z.array(loggedJointOutage).readonly().optional().catch(undefined),
   addressChanges: z.array(loggedAddressChange).readonly().optional().catch(undefined),
   /** What the final check could not look at or prove, as sentences. */
   notChecked: z.array(text).optional(),

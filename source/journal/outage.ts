@@ -30,15 +30,30 @@ export const loggedOutage = z
 /** A time in which a change had weave stopped on a host. */
 export type LoggedOutage = z.infer<typeof loggedOutage>;
 
+/** The schema of `LoggedJointOutage`. */
+export const loggedJointOutage = z
+  .object({
+    hosts: z.array(z.string()).readonly(),
+    isWholeSite: z.boolean(),
+    /** The most seconds that the question has announced. */
+    announced: z.number(),
+    /** The time from the first drain until one of the hosts was seen back in service. Null until then. */
+    seconds: z.number().nullable(),
+  })
+  .readonly();
+
+/** A time in which hosts that were drained at once served nobody. */
+export type LoggedJointOutage = z.infer<typeof loggedJointOutage>;
+
 /** The schema of `LoggedDowntime`. */
 export const loggedDowntime = z
   .object({
     host: z.string(),
     /** The unit or container. */
     name: z.string(),
-    /** The time from the stop of weave until it ran, or was healthy, again. Null until that is seen. */
+    /** The time from its drain, the stop of weave or its own failure until it ran, or was healthy, again. Null until that is seen. */
     seconds: z.number().nullable(),
-    /** Set if Docker no longer had the first health check that passed. */
+    /** Set if its beginning or its end has left no trace, as when Docker no longer had the health check. */
     isUpperBound: z.boolean().optional(),
     /** The unit that runs the container. */
     unit: z.string().optional(),

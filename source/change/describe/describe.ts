@@ -17,6 +17,7 @@ import { blockedState, type LikelyCause } from './blocked.ts';
 import { checkingWait } from './checking.ts';
 import { drainWait, withDrainedHosts } from './drain.ts';
 import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
+import { withOutageClock, withSlowDrains } from './joint-outage.ts';
 import { lockWait } from './lock.ts';
 import { maintenanceState } from './maintenance.ts';
 import { noteFacts } from './note.ts';
@@ -147,9 +148,13 @@ export const describeChange = (
   }
   const state = drainWait(run) ?? maintenanceState(run, now) ?? currentStepState(run, steps, now, options);
   const ofStep = isWait(state)
-    ? waitPanel(run, state, now, findObstacles)
+    ? waitPanel(run, withSlowDrains(run, state, now), now, findObstacles)
     : withWaysOut(run, state, findObstacles);
-  const shown = withOpenOutages(run, withDrainedHosts(run, ofStep), isWait(state) ? state.expectedAway : []);
+  const shown = withOpenOutages(
+    run,
+    withOutageClock(run, withDrainedHosts(run, ofStep), now),
+    isWait(state) ? state.expectedAway : [],
+  );
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
   // confirmed twice.

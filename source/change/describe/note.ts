@@ -6,11 +6,11 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { summarizeAddressChanges } from '../affected/address-changes.ts';
 import { summarizeDowntimes } from '../applications/downtimes.ts';
 import { loggedAcceptances, planWarnings } from '../history/acceptances.ts';
-import { loggedDowntimes, loggedOutages } from '../history/log-reader.ts';
+import { loggedDowntimes, loggedJointOutages, loggedOutages } from '../history/log-reader.ts';
 import { readLoggedUndo } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
 import { finalClosedEntry } from '../history/sessions.ts';
-import { summarizeOutages } from '../outages/describe.ts';
+import { describeJointOutages, summarizeOutages } from '../outages/describe.ts';
 import { fitRow, type Summary } from '../row.ts';
 import { type LabeledValue, recordFacts, warningFacts, withoutEmptyValues } from './record.ts';
 
@@ -84,7 +84,10 @@ export function noteFacts(
   const fitted = (summary: Summary, lines = 2) => say(fitRow(summary, say, VALUE_COLUMNS, lines));
   const brief = {
     ...record,
-    outages: summarizeOutages(loggedOutages(log)).map((summary) => fitted(summary, 1)),
+    outages: [
+      ...describeJointOutages(loggedJointOutages(log)).map(say),
+      ...summarizeOutages(loggedOutages(log)).map((summary) => fitted(summary, 1)),
+    ],
     downtimes: summarizeDowntimes(downtimes).map((summary) => fitted(summary)),
     addressChanges: summarizeAddressChanges(finalClosedEntry(log)?.addressChanges ?? []).map((summary) =>
       fitted(summary, 3),

@@ -84,6 +84,7 @@ export type ChangeAction =
   | 'work-done'
   | 'without'
   | 'waive'
+  | 'stop-waiting'
   | 'give-up'
   | 'remove-dead'
   | 'move'

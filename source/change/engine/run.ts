@@ -7,6 +7,7 @@ import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { AwaitedApplication, CheckRecord, CheckResult } from '../checks/result.ts';
+import type { JointDrain } from '../hooks/joint-drain.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { DrainCommand, HostCommand, HostOutcome } from '../steps/action.ts';
@@ -41,6 +42,9 @@ export type Leaving = {
     | { readonly kind: 'skip'; readonly reason: string };
 };
 
+/** A time in which hosts that were drained at once serve nobody. */
+export type JointOutage = JointDrain & { readonly since: Millis; readonly until?: Millis };
+
 /** The state of one step. The usual order is waiting, checking, ready, running, verifying, done. */
 export type StepPhase =
   | { readonly phase: 'waiting' }
@@ -72,7 +76,13 @@ export type StepPhase =
       readonly attempt: number;
       readonly progress?: Progress;
       /** Set if it is not the step's own command that runs, but its drain, or the hook that takes that back. */
-      readonly hook?: { readonly name: DrainHook; readonly hosts: readonly HostAddress[] };
+      readonly hook?: {
+        readonly name: DrainHook;
+        readonly hosts: readonly HostAddress[];
+        /** The hosts on which it has ended, while it runs on others. */
+        readonly ended?: readonly HostAddress[];
+        readonly isInterrupted?: true;
+      };
       readonly leaving?: Leaving;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
@@ -136,6 +146,8 @@ export type Run = {
   readonly sent: ReadonlySet<string>;
   /** The drains that this session has sent, and that neither a stop nor after-start has followed. */
   readonly drained: readonly (DrainCommand & { readonly isRepeated: boolean })[];
+  /** Those of this session. */
+  readonly jointOutages?: readonly JointOutage[];
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
   /**
@@ -205,6 +217,10 @@ export type RunEvent =
       readonly outcomes: readonly HostOutcome[];
       readonly putBack: readonly HostOutcome[];
     }
+  /** The drain of this host has ended, and those of others may go on. */
+  | { readonly kind: 'hook-ended'; readonly attempt: number; readonly host: HostAddress }
+  /** End the drains that keep all hosts out of service, and go on to the stop. */
+  | { readonly kind: 'stop-waiting' }
   /** Check again. After a failure the step starts anew, and is confirmed again. */
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
@@ -258,6 +274,8 @@ export type RunEffect =
       readonly hook?: { readonly name: DrainHook; readonly putBack: readonly HostCommand[] };
       readonly confirmed?: Confirmation;
     }
+  /** Interrupt the drain that runs. Its outcome follows as usual. */
+  | { readonly kind: 'interrupt' }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }
   /** Write the step and the saved state into the lock record, so that anybody can resume. */
   | { readonly kind: 'record'; readonly step: string; readonly saved: SavedState }

@@ -16,6 +16,7 @@ import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withou
 import { withLaterTurns } from './confirmed-steps.ts';
 import { onHookOutcome, withPutBackFirst } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
+import { interruptDrains, onHookEnded, withJointOutageBegun, withJointOutageEnded } from './joint-outage.ts';
 import { onWorkDone } from './maintenance.ts';
 import { withObservedMisses } from './missed-restart.ts';
 import { stepCheckKey, waivableResults } from './preconditions.ts';
@@ -272,7 +273,12 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
   switch (event.kind) {
     case 'context': {
       const observed = withObservedMisses(withObservations(run, event.context), event.context);
-      return onContext(observed, currentStep(observed) ?? step, event.context, now);
+      return onContext(
+        withJointOutageEnded(observed, event.context),
+        currentStep(observed) ?? step,
+        event.context,
+        now,
+      );
     }
     case 'confirmed':
       return onConfirmed(run, step, event, now);
@@ -280,6 +286,10 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
       return onOutcome(run, step, event, now);
     case 'hook-outcome':
       return onHookOutcome(run, step, event, now);
+    case 'hook-ended':
+      return onHookEnded(run, event);
+    case 'stop-waiting':
+      return interruptDrains(run, step, now);
     case 'acknowledged':
       return onAcknowledged(run, step, event.check, now);
     case 'overridden':
@@ -292,7 +302,7 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
       return onRetry(run, step, now);
     case 'pause':
       return run.phases[run.at]?.phase === 'running'
-        ? withEffects({ ...run, confirmedGroup: null, pausing: true })
+        ? interruptDrains({ ...run, confirmedGroup: null, pausing: true }, step, now)
         : endRun(run, now, 'paused');
     case 'go-on-without':
       return onGoOnWithout(run, step, event.hosts, now);
@@ -317,4 +327,4 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
  * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
  */
 export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
-  withPutBackFirst(run, event, applyEvent(run, event, now), now);
+  withPutBackFirst(run, event, withJointOutageBegun(applyEvent(run, event, now), now), now);

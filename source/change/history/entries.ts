@@ -13,6 +13,7 @@ import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeEnded } from '../applications/ended.ts';
 import { describeMissingApplications } from '../applications/problems.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { loggedJointOutagesOf } from '../engine/joint-outage.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { currentOutages } from '../engine/run-outages.ts';
@@ -230,7 +231,16 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         next: next.map((text) => loggedText(run, text)).join('\n'),
         parts: { ...('parts' in details && details.parts), ...entryParts({ next }) },
       };
-      return { kind: 'closed', ...stamp, how: effect.how, title: fullTitle(run), ...details, ...leadsOn };
+      const drained = run.jointOutages && { jointOutages: loggedJointOutagesOf(run) };
+      return {
+        kind: 'closed',
+        ...stamp,
+        how: effect.how,
+        title: fullTitle(run),
+        ...details,
+        ...leadsOn,
+        ...drained,
+      };
     }
   }
 };

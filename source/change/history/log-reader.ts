@@ -2,7 +2,7 @@ import { joinMessages, type Message, type Part } from '../../base/text/message.t
 import { render, renderLines } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import type { LoggedDowntime, LoggedOutage } from '../../journal/outage.ts';
+import type { LoggedDowntime, LoggedJointOutage, LoggedOutage } from '../../journal/outage.ts';
 import type { MessageField } from '../../journal/parts.ts';
 import type { Undo } from '../steps/undo.ts';
 import { type LoggedNames, nameInTitle, readLoggedText, readLoggedUndo } from './logged-text.ts';
@@ -44,6 +44,9 @@ export function loggedDowntimes(log: readonly JournalEntry[]): readonly LoggedDo
 /** Returns the outages of a change as its log last knew them. */
 export const loggedOutages = (log: readonly JournalEntry[]): readonly LoggedOutage[] =>
   log.findLast(({ outages }) => outages !== undefined)?.outages ?? [];
+
+export const loggedJointOutages = (log: readonly JournalEntry[]): readonly LoggedJointOutage[] =>
+  log.flatMap((entry) => (entry.kind === 'closed' && entry.jointOutages) || []);
 
 /** Returns the functions that read the messages of a log, and that write them with the names of its hosts. */
 export const createLogReader = (log: readonly JournalEntry[]) => {

@@ -6,11 +6,17 @@ import type { Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
 import { describeAddressChange } from '../affected/address-changes.ts';
 import { describeDowntimes } from '../applications/downtimes.ts';
-import { describeOpenOutages, describeOutages } from '../outages/describe.ts';
+import { describeJointOutages, describeOpenOutages, describeOutages } from '../outages/describe.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
 import { loggedAcceptances } from './acceptances.ts';
 import { type Ending, loggedEnding, type ProblemKind, problemTexts, resultTexts } from './endings.ts';
-import { createLogReader, type LogReader, loggedDowntimes, loggedOutages } from './log-reader.ts';
+import {
+  createLogReader,
+  type LogReader,
+  loggedDowntimes,
+  loggedJointOutages,
+  loggedOutages,
+} from './log-reader.ts';
 import { type LoggedNames, readLoggedText } from './logged-text.ts';
 import {
   finalClosedEntry,
@@ -148,7 +154,9 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     canBeUndone: undo.canBeUndone,
     handover: closed?.handover,
     resume: closed?.resume,
-    outages: describeOutages(loggedOutages(log)).map(reader.say),
+    outages: [...describeJointOutages(loggedJointOutages(log)), ...describeOutages(loggedOutages(log))].map(
+      reader.say,
+    ),
     endedApplications: closed ? reader.text(closed, 'ended') : '',
     downtimes: describeDowntimes(loggedDowntimes(log)).map(reader.say),
     addressChanges: (closed?.addressChanges ?? []).map(describeAddressChange).map(reader.say),

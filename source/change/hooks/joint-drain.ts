@@ -6,6 +6,7 @@ import { HOOK_TIME, RETURN_TIME } from '../../remote/hooks.ts';
 import { RESTART_TIME } from '../../remote/unit.ts';
 import { type Check, type CheckContext, check } from '../checks/check.ts';
 import { warn } from '../checks/result.ts';
+import { nobodyOf } from '../outages/describe.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import { type ChangeScope, finishesAlone, takesPeerOut, turnHosts } from '../steps/turn.ts';
 import { TIME_LIMIT } from './describe.ts';
@@ -43,15 +44,9 @@ export function jointDrainOf(step: Step, context: CheckContext, peerCount: numbe
   return jointDrainOn(context, hosts, peerCount);
 }
 
-export const describeUnserved = ({
-  hosts,
-  isWholeSite,
-}: Pick<JointDrain, 'hosts' | 'isWholeSite'>): Message =>
-  isWholeSite ? 'Nothing serves' : msg`None of ${listHosts(hosts)} serves`;
-
 /** Says for a question when the outage begins, and when it ends at the latest. */
 export const describeJointDrain = (drain: JointDrain): Message =>
-  msg`${describeUnserved(drain)} from the first drain on, for at most ${formatDuration(drain.atMost)}.`;
+  msg`${nobodyOf(drain)} serves from the first drain on, for at most ${formatDuration(drain.atMost)}.`;
 
 function describeRisk(drain: JointDrain): Message {
   const who = drain.isWholeSite ? 'All hosts' : listHosts(drain.hosts);

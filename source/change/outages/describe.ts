@@ -1,7 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
-import { formatCount, listHosts } from '../../base/text/formatting.ts';
+import { formatCount, formatDuration, listHosts } from '../../base/text/formatting.ts';
 import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
-import type { LoggedOutage } from '../../journal/outage.ts';
+import type { LoggedJointOutage, LoggedOutage } from '../../journal/outage.ts';
 import type { Summary } from '../row.ts';
 
 const timeOfDay = (isoTime: string): string => `${isoTime.slice(11, 19)} UTC`;
@@ -26,6 +26,20 @@ export const describeOutages = (outages: readonly LoggedOutage[]): readonly Mess
   groupsBy(outages, describeAnnounced).map((same) => {
     const lengths = same.map((outage) => msg`${hostRef(outage.host)} ${describeLength(outage)}`);
     return msg`${joinMessages(lengths, ', ')} (announced: ${describeAnnounced(same[0])})`;
+  });
+
+/** Returns the subject of a sentence about hosts that were drained at once, and don't serve. */
+export const nobodyOf = ({
+  hosts,
+  isWholeSite,
+}: Pick<LoggedJointOutage, 'hosts' | 'isWholeSite'>): Message =>
+  isWholeSite ? 'Nothing' : msg`None of ${listHosts(hosts)}`;
+
+export const describeJointOutages = (outages: readonly LoggedJointOutage[]): readonly Message[] =>
+  outages.map(({ seconds, announced, ...outage }) => {
+    const length =
+      seconds === null ? 'after the drain, for an unknown time' : `for ${formatCount(seconds)} s`;
+    return msg`${nobodyOf(outage)} served ${length} (announced: at most ${formatDuration(announced * 1000)})`;
   });
 
 const ALWAYS_NAMED = 3;

@@ -90,6 +90,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   let run = firstRun;
   let published: ChangeState;
   let lockExit: ChangeState['lockExit'];
+  /** Interrupts the drain that was sent last. */
+  let interruption = Promise.withResolvers<void>();
   const currentRun = () => run;
   const emitter = createEmitter();
   const ending = Promise.withResolvers<void>();
@@ -116,7 +118,16 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     const step = currentStep(run);
     const onProgress = (progress: Progress) =>
       dispatch({ kind: 'progress', attempt: effect.attempt, progress });
-    const outcome = await sendStep(effect, { access: changing, log, announcer, clock, onProgress });
+    interruption = Promise.withResolvers();
+    const outcome = await sendStep(effect, {
+      access: changing,
+      log,
+      announcer,
+      clock,
+      onProgress,
+      interruption: interruption.promise,
+      onDrainEnded: (host) => dispatch({ kind: 'hook-ended', attempt: effect.attempt, host }),
+    });
     if (step && !leavesTrafficAlone(step)) inspector.invalidateTraffic();
     dispatch(outcome);
     // The engine takes a step out of `run.sent` if the outcome proves that its command never ran. The lock records
@@ -162,6 +173,9 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         return;
       case 'run':
         void send(effect);
+        return;
+      case 'interrupt':
+        interruption.resolve();
         return;
       case 'close':
         void close(effect);

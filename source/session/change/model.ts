@@ -34,6 +34,7 @@ export type HumanEvent = Extract<
       | 'skip'
       | 'work-done'
       | 'waive'
+      | 'stop-waiting'
       | 'go-on-without'
       | 'pause'
       | 'give-up'

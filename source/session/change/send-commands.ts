@@ -4,7 +4,7 @@ import { render } from '../../base/text/render.ts';
 import type { BatchCommand } from '../../change/engine/run.ts';
 import type { HostCommand, HostOutcome } from '../../change/steps/action.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { ChangingShell, RemoteShell } from '../../ports.ts';
+import type { ChangingShell, RemoteShell, Sink } from '../../ports.ts';
 import type { Outcome, Progress } from '../../remote/command.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { changeWithProgress } from '../transfer.ts';
@@ -17,12 +17,16 @@ export type HostAccess = {
   readonly read: (host: HostAddress) => RemoteShell;
 };
 
-type SendParts = HostAccess & {
+export type SendParts = HostAccess & {
   /** Whether a majority of the peers has the step in its lock record. */
   readonly isAnnounced: boolean;
   /** Writes to the log that the commands are about to be sent. Returns why that failed, or null. */
   readonly logIntents: () => string | null;
   readonly onProgress: (progress: Progress) => void;
+  /** Resolves with one more line for the input of the commands, if they are to get one while they run. */
+  readonly laterInput?: Promise<string>;
+  /** Is told of each host as soon as its command has ended. */
+  readonly onEnded?: (ended: HostOutcome) => void;
 };
 
 /** Builds the outcome of a command that was not sent, for the reason in `message`. */
@@ -59,7 +63,7 @@ const fenceAll = (commands: readonly BatchCommand[], lock: HeldLock) => {
  */
 export const sendCommands = async (
   commands: readonly BatchCommand[],
-  { lock, shellOf, read, isAnnounced, logIntents, onProgress }: SendParts,
+  { lock, shellOf, read, isAnnounced, logIntents, onProgress, laterInput, onEnded }: SendParts,
 ): Promise<readonly HostOutcome[]> => {
   const firstCheck = fenceAll(commands, lock);
   if (!firstCheck.ok) return noneSent(commands, `${firstCheck.why}.`);
@@ -73,10 +77,14 @@ export const sendCommands = async (
   // Logging and proving the lock may have taken long.
   const finalCheck = fenceAll(commands, lock);
   if (!finalCheck.ok) return noneSent(commands, `${finalCheck.why}.`);
+  const moreInput = async (write: Sink) => void (await write(new TextEncoder().encode(await laterInput)));
   return Promise.all(
-    finalCheck.fenced.map(async ({ on, command }) => ({
-      on,
-      outcome: await changeWithProgress(shellOf(on), command, read, onProgress),
-    })),
+    finalCheck.fenced.map(async ({ on, command }) => {
+      const outcome = await (laterInput
+        ? shellOf(on).change(command, { moreInput })
+        : changeWithProgress(shellOf(on), command, read, onProgress));
+      onEnded?.({ on, outcome });
+      return { on, outcome };
+    }),
   );
 };

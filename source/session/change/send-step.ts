@@ -2,10 +2,12 @@ import type { Clock, Millis } from '../../base/time.ts';
 import { mergeOutcomes, outputWithHost } from '../../change/engine/parallel-outcome.ts';
 import type { EffectOf, EventOf, RunEvent } from '../../change/engine/run.ts';
 import type { HostCommand } from '../../change/steps/action.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { type Progress, succeeded } from '../../remote/command.ts';
+import { INTERRUPT_LINE } from '../../remote/hooks.ts';
 import { outcomeInJob } from '../../remote/job.ts';
 import type { ChangeLog } from './change-log.ts';
-import { type HostAccess, noneSent, sendCommands } from './send-commands.ts';
+import { type HostAccess, noneSent, type SendParts, sendCommands } from './send-commands.ts';
 import type { StepAnnouncer } from './step-announcer.ts';
 
 type SendStepParts = {
@@ -15,7 +17,12 @@ type SendStepParts = {
   readonly announcer: StepAnnouncer;
   readonly clock: Clock;
   readonly onProgress: (progress: Progress) => void;
+  /** Resolves if a person stops waiting for a drain. */
+  readonly interruption: Promise<void>;
+  readonly onDrainEnded: (host: HostAddress) => void;
 };
+
+type Controls = Pick<SendParts, 'laterInput' | 'onEnded'>;
 
 /** The shortest time between two reports of how many bytes were sent. */
 const progressInterval: Millis = 500;
@@ -34,7 +41,7 @@ const throttleProgress = ({ clock, onProgress }: SendStepParts) => {
  * Writes the step to the lock records, and sends all commands of the effect. The outcomes are in this order: the step's
  * main command, its further commands (`alongside`), then one for each later step that is sent with it (`batch`).
  */
-const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) => {
+const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts, controls?: Controls) => {
   const { access, log, announcer } = parts;
   const { alongside = [], batch = [], jobCommands = [] } = effect;
   // A person's confirmation is logged only once, with the first command.
@@ -44,6 +51,7 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
   const intents = [...commands, ...jobCommands.map(asEffect)].map(log.entryFor);
   return sendCommands(commands, {
     ...access,
+    ...controls,
     // 'this' tells a console that resumes the change that this step's commands may have reached a host.
     isAnnounced: await announcer.announce(effect.step, 'this'),
     logIntents: () => log.append(intents),
@@ -52,17 +60,34 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
 };
 
 /** Sends the commands that run a hook, and logs all their output. */
-async function sendAndLogHook(effect: EffectOf<'run'>, parts: SendStepParts) {
-  const outcomes = await announceAndSend(effect, parts);
+async function sendAndLogHook(effect: EffectOf<'run'>, parts: SendStepParts, controls?: Controls) {
+  const outcomes = await announceAndSend(effect, parts, controls);
   const output = { stdout: outcomes.map(outputWithHost).join(''), stderr: '' };
   parts.log.writeOutcome(effect.step, effect.attempt, { ...mergeOutcomes(outcomes), ...output });
   return outcomes;
 }
 
+/** A drain that fails on one host ends the others, too: no stop can follow, and meanwhile all would stay out of service. */
+function drainControls(
+  { alongside = [] }: EffectOf<'run'>,
+  { interruption, onDrainEnded }: SendStepParts,
+): Controls {
+  const failure = Promise.withResolvers<void>();
+  return {
+    laterInput: Promise.race([interruption, failure.promise]).then(() => INTERRUPT_LINE),
+    onEnded: ({ on, outcome }) => {
+      if (alongside.length === 0) return;
+      onDrainEnded(on);
+      if (!succeeded(outcome)) failure.resolve();
+    },
+  };
+}
+
 /** Runs a hook on all its hosts. If it fails on one, the others are put back: each alone, so that a lost one keeps none waiting. */
 async function sendHook(effect: EffectOf<'run'>, parts: SendStepParts): Promise<EventOf<'hook-outcome'>> {
   const { step, attempt } = effect;
-  const outcomes = await sendAndLogHook(effect, parts);
+  const isDrain = effect.hook?.name === 'before-stop';
+  const outcomes = await sendAndLogHook(effect, parts, isDrain ? drainControls(effect, parts) : undefined);
   const failed = outcomes.filter(({ outcome }) => !succeeded(outcome)).map(({ on }) => on);
   const others =
     failed.length > 0 ? (effect.hook?.putBack ?? []).filter(({ on }) => !failed.includes(on)) : [];

@@ -1,9 +1,11 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { hasNoNewCause } from '../../change/checks/result.ts';
+import { describeInterruption } from '../../change/describe/joint-outage.ts';
 import type { ChangeAction } from '../../change/describe/panel.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
 import { describeGivingUp, describeGoingOn, describeMoving } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
+import { slowDrains } from '../../change/engine/joint-outage.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
@@ -148,6 +150,18 @@ const waive = (current: StepKeyContext) => {
     };
   };
   current.ui.ask(dialog(0));
+};
+
+const stopWaiting = (current: StepKeyContext) => {
+  const { run } = current.snapshot;
+  current.ui.ask({
+    about: describeInterruption(run).map((text) => renderForRun(run, text)),
+    prompt: 'restart now',
+    yes: true,
+    decides: true,
+    onAnswer: () =>
+      sendIfStillCurrent(current, { kind: 'stop-waiting' }, (newest) => slowDrains(newest.run).length > 0),
+  });
 };
 
 const giveUp = (current: StepKeyContext) => {
@@ -351,6 +365,7 @@ export const changeKeys: readonly KeyBinding[] = [
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
   stepKey('without', 's', 'go on without a host that is down', goOnWithout),
   stepKey('waive', 's', 'go on without an application or a hook', waive),
+  stepKey('stop-waiting', 's', 'stop waiting for a slow drain', stopWaiting),
   stepKey('skip', 's', 'skip an optional step', skip),
   stepKey('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ({ change }) =>
     change.send({ kind: 'pause' }),

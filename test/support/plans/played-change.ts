@@ -146,7 +146,7 @@ export function playChange(
     run = next;
     model = null;
     for (const effect of effects) {
-      if (!plan && effect.kind !== 'inspect' && effect.kind !== 'evaluate') {
+      if (!plan && effect.kind !== 'inspect' && effect.kind !== 'evaluate' && effect.kind !== 'interrupt') {
         const moment = { log, at: stamp().at, resume: 'weave-console resume --cluster prod' };
         const logged = effect.kind === 'run' ? withBatch(effect) : [effect];
         log = [...log, ...logged.map((one) => buildLogEntry(one, run, moment))];
