@@ -34,6 +34,8 @@ export type PanelLine<Text = string> = {
   readonly right?: string;
   /** What to show in its place where fewer than `columns` are free. */
   readonly narrow?: { readonly columns: number; readonly lines: readonly PanelLine[] };
+  /** The text, with its label, that takes its place if that spares the scrolling. An empty one leaves the line out. */
+  readonly short?: string;
 };
 
 /** A panel line that is not rendered yet. */

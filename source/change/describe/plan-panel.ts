@@ -1,5 +1,5 @@
 import { listHosts, plural } from '../../base/text/formatting.ts';
-import { type Message, msg, uniqueMessages } from '../../base/text/message.ts';
+import { type Message, messageKey, msg, uniqueMessages } from '../../base/text/message.ts';
 import { width } from '../../base/text/width.ts';
 import { fillLines } from '../../base/text/wrap-message.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
@@ -37,26 +37,19 @@ const IRREVERSIBLE = "can't be undone";
 const ROW_COLUMNS = 72 - LABEL_WIDTH;
 const ROW_LINES = 9;
 
-/** The lines about a change that leave the rows all their room. */
-const ABOUT_LINES = 2;
-
 /** Returns what will happen. The first rows get a second line for their names while there is room. */
 function rowLines(run: Run): readonly DraftLine[] {
   const rows = planRows(run);
   const say = (text: Message) => renderForRun(run, text);
-  const heightOf = (text: Message, columns = ROW_COLUMNS) => fillLines({ text: say(text) }, columns).length;
-  const about = aboutLines(run).reduce<number>(
-    (sum, text) => sum + heightOf(text, ROW_COLUMNS + LABEL_WIDTH),
-    0,
-  );
-  let spare =
-    ROW_LINES - Math.max(0, about - ABOUT_LINES) - rows.reduce((sum, { text }) => sum + heightOf(text(0)), 0);
+  const heightOf = (text: Message) => fillLines({ text: say(text) }, ROW_COLUMNS).length;
+  let spare = ROW_LINES - rows.reduce((sum, { text }) => sum + heightOf(text(0)), 0);
   return rows.map((row) => {
     const least = heightOf(row.text(0));
     const needsMore = spare > 0 && heightOf(row.text(2)) > least;
     const text = fitRow(row.text, say, ROW_COLUMNS, needsMore ? least + 1 : least);
     spare -= heightOf(text) - least;
-    return indentedLine(text, 'plain', paddedLabel(row));
+    const short = paddedLabel(row) + say(fitRow(row.text, say, ROW_COLUMNS, least));
+    return { ...indentedLine(text, 'plain', paddedLabel(row)), short };
   });
 }
 
@@ -141,6 +134,20 @@ function stepLines(run: Run, tasks: readonly Task[]) {
 const preCheckResults = ({ phases: [preCheck] }: Run): readonly CheckRecord[] =>
   preCheck?.phase === 'ready' ? preCheck.checks : [];
 
+/** Says what was not checked. What the list of checks has, too, can be cut down to a pointer there. */
+function gapLines(run: Run): readonly DraftLine[] {
+  const results = preCheckResults(run);
+  const gaps = uniqueMessages([...describeUncheckedResults(results), ...describeRowGaps(run)]);
+  const listed = describeUncheckedResults(results.filter(({ level }) => level === 'unchecked')).map((text) =>
+    messageKey(text),
+  );
+  const first = gaps.find((text) => listed.includes(messageKey(text)));
+  return gaps.map((text) => {
+    const short = text === first ? '· Not everything could be checked. v says what, and why.' : '';
+    return line(text, { label: '· ', ...(listed.includes(messageKey(text)) && { short }) });
+  });
+}
+
 /** Counts the results of the pre-check: `40 checks passed, 1 warning accepted`. */
 function countResults(run: Run): string {
   const checks = preCheckResults(run);
@@ -171,13 +178,9 @@ function describeConfirmations(run: Run, tasks: readonly Task[]): string {
  */
 export const planPanel = (run: Run, ticket: string | null, openFindings: readonly Message[]): DraftPanel => {
   const tasks = tasksToConfirm(buildTasks(run));
-  const gaps = uniqueMessages([...describeUncheckedResults(preCheckResults(run)), ...describeRowGaps(run)]);
   const sections = [
     [line(`${fullTitle(run)}?`, { keep: true }), ...aboutLines(run).map((text) => line(text))],
-    [
-      ...openFindings.map((text) => line(text, { tone: 'critical', label: '✖ ' })),
-      ...gaps.map((text) => line(text, { label: '· ' })),
-    ],
+    [...openFindings.map((text) => line(text, { tone: 'critical', label: '✖ ' })), ...gapLines(run)],
     rowLines(run),
     run.procedure.isPatchDay ? patchDayLines(run) : stepLines(run, tasks),
   ];
@@ -185,7 +188,7 @@ export const planPanel = (run: Run, ticket: string | null, openFindings: readonl
     ...sections.flatMap((section) => (section.length > 0 ? [...section, ''] : [])),
     line(`${countResults(run)}. ${describeConfirmations(run, tasks)}`, { label: '✔ ' }),
   ];
-  if (ticket !== null) lines.push(`Ticket or reason: ${ticket || 'none'}`);
+  if (ticket !== null) lines.push(line(`Ticket or reason: ${ticket || 'none'}`, ticket ? {} : { short: '' }));
 
   const hasWork = tasks.length > 0 || changesLocalConfig(run);
   const allActions = [

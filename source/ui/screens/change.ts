@@ -151,22 +151,39 @@ function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly 
 /** The actions whose label on the key bar says enough. */
 const obviousActions = ['ticket', 'cancel', 'copy', 'close', 'pause', 'check'];
 
+/** Returns the lines as they are, and then with ever fewer of their last blank lines. */
+const tighterForms = (lines: Panel['lines']): readonly Panel['lines'][] => {
+  const blanks = lines.flatMap(({ text }, at) => (text === '' ? at : []));
+  return [
+    lines,
+    ...blanks.toReversed().map((from) => lines.filter(({ text }, at) => text !== '' || at < from)),
+  ];
+};
+
+const shortened = (lines: Panel['lines']): Panel['lines'] =>
+  lines.flatMap((source) => {
+    if (source.short === undefined) return source;
+    return source.short === '' ? [] : { ...source, text: source.short, commands: undefined };
+  });
+
 /**
- * Returns a panel without its obvious keys, and then without its last blank lines, if that spares the scrolling: at best
- * also that of the `below` lines under it.
+ * Returns a panel without its obvious keys, then without blank lines, and at last with its short texts, if that spares
+ * the scrolling. The first two also make room for the `below` lines under it.
  */
 function fitPanel(context: ScreenContext, panel: Panel, room: number, below: number): Panel {
   const actions = panel.actions.map((offer) =>
     obviousActions.includes(offer.action) ? { ...offer, does: '' } : offer,
   );
-  const blanks = panel.lines.flatMap(({ text }, at) => (text === '' ? at : []));
-  const tighter = blanks
-    .toReversed()
-    .map((from) => panel.lines.filter(({ text }, at) => text !== '' || at < from));
-  const forms = [panel, ...[panel.lines, ...tighter].map((lines) => ({ ...panel, actions, lines }))];
-  const firstWithin = (height: number) =>
-    forms.find((form) => paneHeight(changePane(context, form, null)) <= height);
-  return firstWithin(room - below) ?? firstWithin(room) ?? panel;
+  const formsOf = (given: Panel['lines']) =>
+    tighterForms(given).map((lines) => ({ ...panel, actions, lines }));
+  const fits = (height: number) => (form: Panel) => paneHeight(changePane(context, form, null)) <= height;
+  const whole = [panel, ...formsOf(panel.lines)];
+  return (
+    whole.find(fits(room - below)) ??
+    whole.find(fits(room)) ??
+    formsOf(shortened(panel.lines)).find(fits(room)) ??
+    panel
+  );
 }
 
 /** Returns the text for a ticket. It has the warnings that the last screen only counts. */
@@ -215,12 +232,13 @@ export function changeScreen(
   const { room, withProgress } = layOutProgress(context, change);
   const isPlan = change.run.lock.kind === 'none';
   const below = isPlan ? [] : linesBelowPane(context, change.run, context.panel);
-  const panel = dialogLines === null ? fitPanel(context, context.panel, room, below.length) : context.panel;
+  const whole = context.panel;
+  const panel = dialogLines === null ? fitPanel(context, whole, room, below.length) : whole;
   const pane = changePane(context, panel, dialogLines);
   // What the copy key copies.
   const subject = {
     name: 'the change',
-    text: () => copiedText(change, panel),
+    text: () => copiedText(change, whole),
   };
   if (dialogLines !== null) {
     const { body, cut } = showQuestion(pane, dialogLines.length, room, below);

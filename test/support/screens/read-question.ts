@@ -30,14 +30,14 @@ const hostKey = (): Shown => ({
 const letters = (text: string): string => text.replaceAll(/\\\s*$|[\s┃]/g, '');
 
 /** The texts that a person must have seen. They come from the model, not from the screen's code. */
-const mustBeSeen = ({ state: { at }, panel }: ScreenContext): readonly string[] =>
+const mustBeSeen = ({ state: { at }, panel }: ScreenContext, seen: string): readonly string[] =>
   at.screen === 'dialog'
     ? [...at.dialog.about, at.dialog.prompt]
     : [
-        // A long PEERS is shown as the entries that come and go.
-        ...(panel?.lines ?? []).map(({ text }) =>
-          /^[-+] *PEERS=/.test(text) ? text.replace(/^-.*|.* |"/g, '') : text,
-        ),
+        // A long PEERS is shown as the entries that come and go, and a line may have its short form.
+        ...(panel?.lines ?? [])
+          .map(({ text, short = text }) => (seen.includes(letters(text)) ? text : short))
+          .map((text) => (/^[-+] *PEERS=/.test(text) ? text.replace(/^-.*|.* |"/g, '') : text)),
         // These two change no host, and leave the pane if that spares the scrolling.
         ...(panel?.actions ?? []).flatMap(({ action, does }) =>
           ['ticket', 'cancel'].includes(action) ? [] : does,
@@ -71,7 +71,7 @@ export const questionReader = (name: (typeof questions)[number]) => {
       if (!drawing.cut)
         return {
           pages,
-          unseen: mustBeSeen(context).filter((text) => !seen.join('').includes(letters(text))),
+          unseen: mustBeSeen(context, seen.join('')).filter((text) => !seen.join('').includes(letters(text))),
         };
       const state = pageBy(1)(context.state, drawing);
       if (state.at.scroll === (context.state.at.scroll ?? 0))
