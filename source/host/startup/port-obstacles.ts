@@ -33,7 +33,7 @@ const portsToOpen = (facts: HostFacts, { status }: ContainerFacts): readonly Lis
 };
 
 const describePorts = (ports: readonly Listener[]): string =>
-  `port ${listNames(ports.map(({ port }) => port))}, which weave needs for ${listNames([...new Set(ports.map(({ use }) => use))])}`;
+  `port ${listNames(ports.map(({ port }) => port))}, which weave needs for ${[...new Set(ports.map(({ use }) => use))].join(' and ')}`;
 
 /**
  * Returns an obstacle if another program has a port that weave needs.
