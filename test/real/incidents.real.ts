@@ -8,10 +8,11 @@ import { addOnDocker29, createOnDocker29 } from './incidents/docker-29.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { downloadAndUpgrade, downloadOfFork } from './incidents/downloads.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
+import { etcdHooks } from './incidents/etcd-hooks.ts';
 import { etcdLateFailure, etcdRestart, etcdStopped, etcdUnhealthy } from './incidents/etcd-quorum.ts';
 import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
-import { etcdHooks, haproxyHooks } from './incidents/hooks.ts';
+import { haproxyHooks, haproxyLongRequest, haproxyPatchDay } from './incidents/haproxy.ts';
 import { liveRestore } from './incidents/live-restore.ts';
 import { lostConsole } from './incidents/lost-console.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
@@ -43,6 +44,8 @@ const incidents = {
   'etcd-late-failure': etcdLateFailure,
   'etcd-hooks': etcdHooks,
   'haproxy-hooks': haproxyHooks,
+  'haproxy-patch-day': haproxyPatchDay,
+  'haproxy-long-request': haproxyLongRequest,
   'live-restore': liveRestore,
   'only-looking': onlyLooking,
   'lost-expose': lostExpose,
