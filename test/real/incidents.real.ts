@@ -12,7 +12,7 @@ import { etcdHooks } from './incidents/etcd-hooks.ts';
 import { etcdLateFailure, etcdRestart, etcdStopped, etcdUnhealthy } from './incidents/etcd-quorum.ts';
 import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
-import { haproxyHooks, haproxyLongRequest, haproxyPatchDay } from './incidents/haproxy.ts';
+import { haproxyHooks, haproxyLongRequest, haproxyNoLinks, haproxyPatchDay } from './incidents/haproxy.ts';
 import { liveRestore } from './incidents/live-restore.ts';
 import { lostConsole } from './incidents/lost-console.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
@@ -45,6 +45,7 @@ const incidents = {
   'etcd-hooks': etcdHooks,
   'haproxy-hooks': haproxyHooks,
   'haproxy-patch-day': haproxyPatchDay,
+  'haproxy-no-links': haproxyNoLinks,
   'haproxy-long-request': haproxyLongRequest,
   'live-restore': liveRestore,
   'only-looking': onlyLooking,

@@ -59,27 +59,32 @@ export const haproxyHooks = behindBalancer(async (site, balancer) => {
   await runChange(operator, ['resume']);
 });
 
-/** All hosts are rebooted in turn. The second returns without links, and must stay drained until it has them. */
 export const haproxyPatchDay = behindBalancer(async (site, balancer) => {
-  const cutOff = site.host(2);
-  const others = site.peers.filter((host) => host !== cutOff);
-  const routes = (verb: string) =>
-    others.map(({ address }) => `ip route ${verb} blackhole ${address}`).join('; ');
-  const dropIn = '/etc/systemd/system/docker.service.d/cut-off.conf';
   await installHooks(site);
   await expectNoLoss(balancer, 'on a patch day', () =>
     runBeside(site, ['restart', '--all', '--maintenance'], async () => {
       for (const host of site.peers) {
         await untilWorkOn(site, host);
-        if (host === cutOff)
-          await host.write(dropIn, `[Service]\nExecStartPre=sh -c '${routes('replace')}'\n`);
         await site.reboot([host]);
-        if (host !== cutOff) continue;
-        await waitUntil(`weave runs on ${host.name}`, async () => (await connectionsOf(host)) !== null);
-        await setTimeout(WITHOUT_LINKS * 1000);
-        expect(await balancer.stateOf(host), 'the state of the host without links').toMatch(OUT_OF_SERVICE);
-        await host.run(`rm ${dropIn}; systemctl daemon-reload; ${routes('del')}`);
       }
+    }),
+  );
+});
+
+/** A host is cut off from the other peers while its weave is stopped, and must stay drained until it has links again. */
+export const haproxyNoLinks = behindBalancer(async (site, balancer) => {
+  const host = site.host(2);
+  const others = site.peers.filter((peer) => peer !== host);
+  const routes = (verb: string) =>
+    others.map(({ address }) => `ip route ${verb} blackhole ${address}`).join('; ');
+  await installHooks(site);
+  await expectNoLoss(balancer, 'while a host had no links', () =>
+    runBeside(site, ['restart', host.name], async () => {
+      await host.run(`docker wait weave; ${routes('add')}`, { seconds: 900 });
+      await waitUntil(`weave runs on ${host.name}`, async () => (await connectionsOf(host)) !== null);
+      await setTimeout(WITHOUT_LINKS * 1000);
+      expect(await balancer.stateOf(host), 'the state of the host without links').toMatch(OUT_OF_SERVICE);
+      await host.run(routes('del'));
     }),
   );
 });
