@@ -43,6 +43,14 @@ const firewallCommands = (site: Site, text: string) =>
     hostsIn(site, where).map((host) => ({ host, script: `${lastingIptables}\n${commands}` })),
   );
 
+/** Matches the advice to give the image of weave's data container its name again: the hosts, and the command. */
+const imageAdvice = /Docker on (.+?) ha(?:s|ve) no image.*?(docker tag \$\(.*?\) \S+:latest)/gs;
+
+const imageCommands = (site: Site, text: string) =>
+  [...text.matchAll(imageAdvice)].flatMap(([, where = '', script = '']) =>
+    hostsIn(site, where).map((host) => ({ host, script })),
+  );
+
 /** Makes the harmless change that a finding offers, if there is one. */
 export const makeOfferedChange = async (site: Site): Promise<void> => {
   const { findings } = await site.operator.findings('status');
@@ -75,7 +83,7 @@ const repairSite = async (site: Site, blocking: readonly Check[], advice: string
   if (change) return runChange(site.operator, change);
   const isBlockedBy = (check: string) => blocking.some(({ id }) => id === check);
   if (site.peersDown.length > 0 && isBlockedBy('majority')) return bringPeersBack(site);
-  const commands = firewallCommands(site, advice);
+  const commands = [...firewallCommands(site, advice), ...imageCommands(site, advice)];
   for (const { host, script } of commands) await host.run(script);
   if (commands.length > 0) return;
   throw new Error(

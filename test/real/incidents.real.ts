@@ -19,6 +19,7 @@ import { lostExpose } from './incidents/lost-expose.ts';
 import { lostNames } from './incidents/lost-names.ts';
 import { manyNames } from './incidents/many-names.ts';
 import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
+import { noRegistry } from './incidents/no-registry.ts';
 import { oldIptables } from './incidents/old-iptables.ts';
 import { onlyLooking } from './incidents/only-looking.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
@@ -65,6 +66,7 @@ const incidents = {
   'create-on-docker-29': createOnDocker29,
   'download-of-fork': downloadOfFork,
   'download-and-upgrade': downloadAndUpgrade,
+  'no-registry': noRegistry,
 };
 
 const chosen = chooseIncidents(Object.keys(incidents), manifest.version, process.env.INCIDENTS);
