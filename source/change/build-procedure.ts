@@ -4,6 +4,7 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
+import { expectedUnits } from './applications/baseline.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { withAbsentPeersSaved } from './engine/absence.ts';
@@ -211,7 +212,10 @@ export const buildProcedure = (
   const readHost: Procedure['readHost'] = (host, position = {}) => {
     const { at: stepIndex = 0, saved = initialState } = position;
     const config = requireHost(hosts, host);
-    const options = probeOptionsFor(steps(saved), host, stepIndex, position);
+    const ofStep = probeOptionsFor(steps(saved), host, stepIndex, position);
+    const options = position.isWatched
+      ? { ...ofStep, files: false, applications: true, job: true, units: expectedUnits(saved, host) }
+      : ofStep;
     return readHostCommand(
       config,
       runId,

@@ -113,6 +113,8 @@ export type Procedure = Omit<Checklist, 'steps'> &
 export type ReadPosition = {
   /** Whether the step's action has begun, and only its result is awaited. */
   readonly isVerifying?: boolean;
+  /** Whether the host may be at its hook after-start, so that its applications are of interest. */
+  readonly isWatched?: boolean;
   readonly at?: number;
   readonly saved?: SavedState;
   readonly view?: ClusterView;

@@ -7,7 +7,7 @@ import { mergeIssues } from '../checks/merge-results.ts';
 import {
   type AwaitedApplication,
   block,
-  type CheckIssue,
+  type CheckResult,
   inconclusive,
   warn,
   withCommands,
@@ -28,7 +28,11 @@ export type Watch = {
   readonly resetHosts: readonly HostAddress[];
 };
 
-function waitingIssue(context: CheckContext, missing: Missing, { resetHosts }: Watch): CheckIssue {
+export function awaitedResult(
+  context: CheckContext,
+  missing: Missing,
+  resetHosts: Watch['resetHosts'],
+): CheckResult & { readonly awaited: AwaitedApplication } {
   const {
     host,
     application,
@@ -60,7 +64,7 @@ export const applicationsAreBack = (saved: SavedState, watch: Watch): Check =>
             mergeIssues(
               findMissing(context, id)
                 .filter(({ response }) => response === 'wait')
-                .map((missing) => waitingIssue(context, missing, watch)),
+                .map((missing) => awaitedResult(context, missing, watch.resetHosts)),
             ),
           ),
         ),

@@ -13,11 +13,13 @@ import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
 import type { Step } from '../steps/step.ts';
+import { withAfterStart } from './after-start.ts';
 import { blockedState, type LikelyCause } from './blocked.ts';
 import { checkingWait } from './checking.ts';
 import { drainWait, withDrainedHosts } from './drain.ts';
 import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
 import { withOutageClock, withSlowDrains } from './joint-outage.ts';
+import { withHostsLeftDrained } from './left-drained.ts';
 import { lockWait } from './lock.ts';
 import { maintenanceState } from './maintenance.ts';
 import { noteFacts } from './note.ts';
@@ -148,11 +150,11 @@ export const describeChange = (
   }
   const state = drainWait(run) ?? maintenanceState(run, now) ?? currentStepState(run, steps, now, options);
   const ofStep = isWait(state)
-    ? waitPanel(run, withSlowDrains(run, state, now), now, findObstacles)
+    ? waitPanel(run, withAfterStart(run, withSlowDrains(run, state, now), now), now, findObstacles)
     : withWaysOut(run, state, findObstacles);
   const shown = withOpenOutages(
     run,
-    withOutageClock(run, withDrainedHosts(run, ofStep), now),
+    withOutageClock(run, withDrainedHosts(run, withHostsLeftDrained(run, ofStep)), now),
     isWait(state) ? state.expectedAway : [],
   );
   if (starting === null) return renderPanel(run, shown);

@@ -11,6 +11,7 @@ import { isUnreachable } from '../engine/absence.ts';
 import { canEndWork, rebootStage, WORK_IS_DONE } from '../engine/maintenance.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
+import { movesDuring } from '../history/next-steps.ts';
 import { maintenanceOf, type Step } from '../steps/step.ts';
 import {
   indentedLine,
@@ -110,6 +111,7 @@ function rebootWait(run: Run, step: Step, context: CheckContext, { host, stage, 
   const { awaited, seen, isBack } =
     stage === 'booted' ? sightingOfBooted(host, docker) : sightingOfAbsent(context, host);
   const behind = hostsReachedThrough(context, host);
+  const hasMoved = movesDuring(run).some((move) => move.host === host);
   const isOverdue = stage === 'overdue';
   const overdue = `That has taken more than ${formatDuration(USUAL_REBOOT)}. Look at the host's console.`;
   return {
@@ -121,7 +123,7 @@ function rebootWait(run: Run, step: Step, context: CheckContext, { host, stage, 
     expectedAway: isOverdue && !isBack ? behind : [host, ...behind],
     seen: run.lock.kind === 'suspended' ? [...seen, indentedLine(describeLockNeed(host, behind))] : seen,
     obstacles: isOverdue && !isBack ? [{ text: overdue }] : [],
-    outlook: `The change goes on by itself${isBack ? ' after that' : ''}.`,
+    outlook: hasMoved ? '' : 'The change goes on by itself.',
     actions: [...(run.lock.kind === 'held' && !docker ? skipAction(run, step) : []), leaveAction(run)],
   };
 }

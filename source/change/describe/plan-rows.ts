@@ -1,11 +1,12 @@
 import { formatDuration, listHosts } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
 import { affectedBy } from '../affected/affected.ts';
 import { affectedRows } from '../affected/describe.ts';
 import { applicationRows, forecastApplications } from '../applications/forecast.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { describeContainers } from '../checks/network/containers.ts';
+import { hostsReachedThrough } from '../checks/network/jump-host.ts';
 import { jointDrainIn } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
@@ -48,6 +49,17 @@ const outages: Subject = (run, context) =>
     };
   });
 
+const jumpHosts: Subject = (run, context) => {
+  const worked = allSteps(run).flatMap((step) => maintenanceOf(step)?.host ?? []);
+  return worked
+    .filter((id) => hostsReachedThrough(context, id).length > 0)
+    .map((id) => ({
+      label: 'Jump host',
+      text: () => msg`${hostRef(id)}: SSH goes through it, so the change waits until it is back`,
+      explanation: 'The other peers keep running. The lock is suspended until this host is back.',
+    }));
+};
+
 const whoIsAffected: Subject = (run) => {
   const affected = affectedBy(run);
   return affected ? affectedRows(affected) : [];
@@ -76,7 +88,15 @@ const observers: Subject = ({ procedure: { steps, initialState, leftOutObservers
   }));
 
 /** The subjects, in the order of importance. */
-const SUBJECTS: readonly Subject[] = [jointDrain, outages, whoIsAffected, applications, hooks, observers];
+const SUBJECTS: readonly Subject[] = [
+  jointDrain,
+  outages,
+  jumpHosts,
+  whoIsAffected,
+  applications,
+  hooks,
+  observers,
+];
 
 /** Returns the rows of a plan that say what will happen. */
 export function planRows(run: Run): readonly Row[] {

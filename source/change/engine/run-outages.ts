@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import { findMoves } from '../../cluster/members/moves.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
 import { payDebtLine } from '../../remote/hooks.ts';
@@ -103,10 +104,12 @@ export function currentOutages(run: Run): readonly LoggedOutage[] {
   return settledOutages(run, context).flatMap(({ open, since, ...outage }) => {
     const host = run.procedure.hosts.find(({ address }) => address === outage.host);
     if (host === undefined) return [];
+    // Its links from another address show that weave is back, although nobody can read since when.
+    const hasMoved = context !== null && findMoves(context.view).some((move) => move.host === host.address);
     return {
       ...outage,
       since: since === null ? null : new Date(since * 1000).toISOString(),
-      ...(open && openOutageFields(run, context, host, open)),
+      ...(open && !hasMoved && openOutageFields(run, context, host, open)),
     };
   });
 }

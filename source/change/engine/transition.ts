@@ -13,6 +13,7 @@ import { buildConfirmation } from '../describe/question.ts';
 import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
+import { watchEffects } from './after-start.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
 import { onHookOutcome, withPutBackFirst } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
@@ -100,6 +101,8 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
       return offerRollback(verifyStep(run, step, context, phase, sinceLastContext), step);
     case 'uncertain':
       return recheckUncertain(run, step, context, phase);
+    case 'running':
+      return [run, watchEffects(run, step, context, phase.since)];
     default:
       return withEffects(run);
   }

@@ -10,7 +10,7 @@ import { hooksOn, plannedHosts } from '../hooks/state.ts';
 // The hooks after-start that a change leaves owed when it pauses or ends.
 
 /** Whether a host's own file names this change. That holds even if the lock record has lost the lists of hooks. */
-function owesByChange(context: CheckContext, id: HostAddress, change: string): boolean {
+export function owesByChange(context: CheckContext, id: HostAddress, change: string): boolean {
   const polled = lookUpHost(context, id).state?.reading;
   const isNewer = polled?.kind === 'facts' && polled.at > (context.readings.get(id)?.at ?? 0);
   const debt = isNewer ? knownValue(polled.facts.debt) : hooksOn(context, id)?.debt;

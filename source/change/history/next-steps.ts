@@ -1,4 +1,4 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { findMoves, type Move } from '../../cluster/members/moves.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -73,6 +73,12 @@ export function wayBackOf(run: Run): NextChange | null {
   return { kind: wayBack.kind, target: wayBack.target };
 }
 
+/** Says what to do about a host that has come back with a new address. */
+function describeMove(run: Run, { host, from, to }: Move): Message {
+  const hook = debtorsOf(run).some(({ address }) => address === host) ? ', and run its hook after-start' : '';
+  return msg`${hostRef(host)} runs at its new address ${to}. To correct PEERS${hook}: ${consoleCommand('move', from, to)}.`;
+}
+
 /** Returns the sentences that say what to do after a change has ended. There are none if all went well. */
 export function describeNextSteps(run: Run, isGivenUp = run.isGivenUp === true): readonly Message[] {
   const change = changeOf(run);
@@ -86,8 +92,13 @@ export function describeNextSteps(run: Run, isGivenUp = run.isGivenUp === true):
       const what = changedHosts(change).includes(id) ? '' : msg`${hostRef(id)} doesn't answer. `;
       return msg`${what}If ${hostRef(id)} is dead for good: ${commandOfChange(removalOfDead(id))}.`;
     });
-  if (!isGivenUp) return removals;
+  const moves = movesDuring(run);
+  const moving = moves.map((move) => describeMove(run, move));
+  if (!isGivenUp) return [...moving, ...removals];
   const wayBack = wayBackOf(run);
   const back = wayBack ? [msg`To go back instead: ${commandOfChange(wayBack)}.`] : [];
-  return [...describeDebts(run), ...removals, describeFinishing(view, change, isLostIn(run)), ...back];
+  // The restart of a host that is back has nothing left to do.
+  const isOnlyMoveLeft = !procedures[change.kind].effect && moves.some(({ host }) => host === change.target);
+  const finishing = isOnlyMoveLeft ? [] : [describeFinishing(view, change, isLostIn(run))];
+  return [...moving, ...describeDebts(run), ...removals, ...finishing, ...back];
 }

@@ -20,6 +20,7 @@ import {
 import { unlessOnlyPeer, warnOfAbsentPeers, weaveAnswers } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
+import { captureDebt, debtSteps } from '../hooks/earlier-debt.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { commandAction } from '../steps/action.ts';
 import { replaceInPeerListStep } from '../steps/correct-peer-lists.ts';
@@ -29,6 +30,8 @@ import { type MoveParams, moveParams } from './params/move.ts';
 
 // The `move` command, for a peer whose IP address has changed. The old address is replaced in PEERS and among the
 // addresses that each running weave dials. Nothing restarts.
+
+const KIND = 'move-peer';
 
 /**
  * Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed
@@ -110,7 +113,7 @@ const buildChecklist = ({
     undo: msg`If the host gets its old address back: ${consoleCommand('move', to, from)}`,
     hosts,
     ...(changesConfig && { addressChange: { from, to } }),
-    steps: () => [
+    steps: (saved) => [
       preCheck({
         why: 'The same peer must answer at the new address, and the others must reach it there.',
         preconditions: [
@@ -121,9 +124,11 @@ const buildChecklist = ({
           onlyInPlan(reachesRunningPeers(others, [id], () => to)),
         ],
         expects: { hosts: others, answer: 'weave' },
+        saveState: (context) => captureDebt(context, id),
       }),
       ...hosts.map((peer) => replaceInPeerListStep(runId, peer, params)),
       ...hosts.flatMap((peer) => redialSteps(peer, moved)),
+      ...debtSteps(id, { kind: KIND, id: runId, hosts, saved, isWayBack: false, turns: [] }),
       finalCheck({
         preconditions: [
           unlessOnlyPeer(others, linkedWithAllPeers(id, others)),
@@ -137,7 +142,7 @@ const buildChecklist = ({
 
 /** Tells all peers the new IP address of a host that has moved. It doesn't change the address itself. */
 export const movePeer = defineProcedure({
-  kind: 'move-peer',
+  kind: KIND,
   command: 'move',
   description: 'correct PEERS for a host that has a new IP address',
   phrase: () => 'move a peer to its new address',

@@ -1,6 +1,7 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import { lookUpHost } from '../../change/checks/host-lookup.ts';
+import { watchedHosts } from '../../change/engine/after-start.ts';
 import type { EffectOf, Run } from '../../change/engine/run.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import type { HostReading } from '../../host/host-state.ts';
@@ -80,6 +81,7 @@ export const startInspector = (
       saved,
       view: session.snapshot().view,
       isVerifying: phases[at]?.phase === 'running' || phases[at]?.phase === 'verifying',
+      isWatched: watchedHosts(currentRun()).includes(host),
       isStarted: changing !== null,
     });
   };

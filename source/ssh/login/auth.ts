@@ -70,12 +70,12 @@ class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
 async function* keyMethods(
   username: string,
   keys: LoginKeys,
-  note: Parts['note'],
+  onOffer: (name: string) => void,
 ): AsyncGenerator<AnyAuthMethod, AllowedMethods, AllowedMethods> {
   let allowed: AllowedMethods = null;
   for await (const { name, key, sign } of keys.offers) {
     if (allowed !== null && !allowed.includes('publickey')) break;
-    note(`${name} was offered`);
+    onOffer(name);
     // A key without `sign` is a private key, with which ssh2 signs by itself.
     if (sign === undefined) allowed = yield { type: 'publickey', username, key };
     else {
@@ -87,8 +87,11 @@ async function* keyMethods(
   return allowed;
 }
 
-/** Returns the note above a password prompt. After the first round, it says that the last answer was wrong. */
-const retryNoteFor = (round: number): string => (round > 1 ? notAccepted : '');
+/** Says above the first password prompt which keys the host has refused, since that may be the real fault. */
+function describeRefusedKeys([first, ...others]: readonly string[]): string {
+  if (first === undefined) return '';
+  return `It has refused the key ${first}${others.length > 0 ? `, and ${others.length} more` : ''}.`;
+}
 
 /** The reason for falling back to the system's `ssh` when a host offers Kerberos and ssh_config enables it. */
 export const wantsKerberos = 'it wants a Kerberos ticket';
@@ -104,6 +107,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
   let needsPerson = keys.needsPassphrase;
   let serverOffersKerberos = false;
   let lastMethodSucceeded = false;
+  let hasPassedFactor = false;
   /** The password that the server checks now. */
   let pendingPassword: Secret | null = null;
 
@@ -130,8 +134,8 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     return answers;
   };
 
-  /** Returns the keyboard-interactive method. A `retryNote` is shown in place of the server's instructions. */
-  const keyboardInteractive = (retryNote: string): AnyAuthMethod => ({
+  /** Returns the keyboard-interactive method. A `remark` is shown before the server's instructions. */
+  const keyboardInteractive = (remark: string): AnyAuthMethod => ({
     type: 'keyboard-interactive',
     username,
     prompt: (_name, instructions, _language, prompts, finish) => {
@@ -143,7 +147,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
       // PAM tells in this way why it refuses an account.
       if (prompts.length === 0 && instructions.trim() !== '')
         note(`it said: ${clean(instructions.replace(/\s+/g, ' ').trim(), 200)}`);
-      void answer(prompts, retryNote || instructions).then((answers) => {
+      void answer(prompts, `${remark} ${instructions}`.trim()).then((answers) => {
         if (answers === null) cancel();
         else finish(answers);
       });
@@ -174,18 +178,28 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     pendingPassword = null;
   };
 
-  /** Yields the methods to try. Each `yield` returns the methods that the server accepts after that try. */
-  async function* methods(): AsyncGenerator<AnyAuthMethod, false, AllowedMethods> {
-    let allowed = yield* keyMethods(username, keys, note);
+  /** Yields the methods of all keys. Returns what the server accepts after them, and which it has refused. */
+  async function* tryKeys(): AsyncGenerator<AnyAuthMethod, [AllowedMethods, string], AllowedMethods> {
+    const offered: string[] = [];
+    let allowed = yield* keyMethods(username, keys, (name) => {
+      offered.push(name);
+      note(`${name} was offered`);
+    });
     // No key got us in. The method `none` makes the server list what it accepts, so that passwords can be tried.
     allowed ??= yield { type: 'none', username };
+    // A server that has taken a key as one of several factors asks for no other.
+    return [allowed, allowed?.includes('publickey') && !hasPassedFactor ? describeRefusedKeys(offered) : ''];
+  }
+
+  /** Yields the methods to try. Each `yield` returns the methods that the server accepts after that try. */
+  async function* methods(): AsyncGenerator<AnyAuthMethod, false, AllowedMethods> {
+    let [allowed, remark] = yield* tryKeys();
     for (let round = 1; round <= maxPasswordPrompts; round++) {
       const type = choosePasswordMethod(allowed);
       if (type === null) return false;
-      const retryNote = retryNoteFor(round);
-      if (type === 'keyboard-interactive') allowed = yield keyboardInteractive(retryNote);
+      if (type === 'keyboard-interactive') allowed = yield keyboardInteractive(remark);
       else {
-        const [password] = (await answer([{ prompt: 'Password', echo: false }], retryNote)) ?? [];
+        const [password] = (await answer([{ prompt: 'Password', echo: false }], remark)) ?? [];
         if (password === undefined) {
           cancel();
           return false;
@@ -193,6 +207,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         allowed = yield { type, username, password };
       }
       settlePendingPassword();
+      remark = notAccepted;
     }
     return false;
   }
@@ -202,6 +217,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     next: async (allowed, partial) => {
       serverOffersKerberos ||= allowed?.includes('gssapi-with-mic') ?? false;
       lastMethodSucceeded = partial;
+      hasPassedFactor ||= partial;
       return (await remainingMethods.next(allowed)).value;
     },
     needsPerson: () => needsPerson,

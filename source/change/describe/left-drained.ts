@@ -1,0 +1,44 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { isUnreachable } from '../engine/absence.ts';
+import { drainedHosts } from '../engine/drain.ts';
+import type { Run } from '../engine/run.ts';
+import { currentStep } from '../engine/run-update.ts';
+import { owesByChange } from '../history/debts.ts';
+import { commandOf, stepHosts } from '../steps/step.ts';
+import { type DraftPanel, line, panelAction } from './panel.ts';
+
+// A drain that was broken off leaves its host out of service. After a reboot, no watchdog puts it back.
+
+function describeLeftHost(run: Run, context: CheckContext, id: HostAddress): Message | null {
+  if (isUnreachable(context, id))
+    return run.drained.some(({ on }) => on === id) ? msg`${hostRef(id)} may still be drained.` : null;
+  if (!owesByChange(context, id, run.id)) return null;
+  return msg`${hostRef(id)} is still drained, and stays out of service until its hook after-start runs.`;
+}
+
+/** Begins the panel of a stop that has not happened with the hosts that an earlier attempt has left drained. */
+export function withHostsLeftDrained(run: Run, shown: DraftPanel): DraftPanel {
+  const [step, { context }] = [currentStep(run), run];
+  const isIdle = ['failed', 'blocked', 'ready'].includes(run.phases[run.at]?.phase ?? '');
+  if (!step || !context || !isIdle || !commandOf(step)?.drain || run.sent.has(step.id)) return shown;
+  const left = stepHosts(step).flatMap((id) => {
+    const text = drainedHosts(run).includes(id) ? null : describeLeftHost(run, context, id);
+    return text === null ? [] : { id, text };
+  });
+  if (left.length === 0) return shown;
+  const canPutBack = ({ id }: (typeof left)[number]) =>
+    run.lock.kind === 'held' && run.drained.some(({ on }) => on === id) && !isUnreachable(context, id);
+  const putBack = panelAction('pause', msg`put ${listHosts(left)} back into service, and pause`, 'put back');
+  return {
+    ...shown,
+    lines: [
+      ...left.map(({ text }) => line(text, { tone: 'warning', label: '▲ ' })),
+      line(''),
+      ...shown.lines,
+    ],
+    actions: shown.actions.map((one) => (one.action === 'pause' && left.every(canPutBack) ? putBack : one)),
+  };
+}
