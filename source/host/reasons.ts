@@ -1,7 +1,8 @@
 import { clean } from '../base/text/clean.ts';
 import { type Message, msg } from '../base/text/message.ts';
 import { render } from '../base/text/render.ts';
-import { redactLabelledSecrets, redactUnknownWords } from '../base/text/secret.ts';
+import { redactUnknownWords } from '../base/text/secret.ts';
+import { isAfterword, isDockerLine, redactDockerLine } from './docker-output.ts';
 
 /**
  * The text for each reason that a remote script reports. A reason is a word, followed by data for `%s`, such as a path.
@@ -124,7 +125,10 @@ export const REASONS = {
     'start-goes-on': 'The unit is still starting, and continues in the background.',
     'stop-overtaken': 'The unit stops, and a timer or another unit that needs it starts it again.',
     'download-failed': 'The download failed, and nothing was installed: %s',
+    'proxy-tried': 'The download is tried again, through the proxy that %s names.',
     'pull-stalled': 'The registry sent nothing for %s seconds.',
+    'pull-too-slow': 'The pull took more than 30 minutes.',
+    'docker-said': '%s',
     'script-unwritten': 'The new weave script could not be written, and was not installed: %s',
     'script-differs': 'The weave script was discarded: its checksum differs from the plan. Try again.',
     'script-invalid': 'The weave script was discarded: it has a syntax error. Is its source complete?',
@@ -160,19 +164,16 @@ const REASON_LINE = /^(.*?)weave-console-(reason|fence) (\S+)(.*)$/;
  */
 export const describeOutputLine = (line: string): string => {
   const [, before = '', kind, word = '', data = ''] = REASON_LINE.exec(line) ?? [];
+  if (isDockerLine(line)) return redactDockerLine(line);
+  const redactData = word === 'docker-said' && before === '' ? redactDockerLine : redactUnknownWords;
   const text =
-    kind === 'fence'
-      ? describeFence(word, 'this host')
-      : describeReason('command', word + redactUnknownWords(data));
-  // No command gives Docker a secret.
-  if (/^(?:docker: )?Error response from daemon: /.test(line)) return redactLabelledSecrets(line);
+    kind === 'fence' ? describeFence(word, 'this host') : describeReason('command', word + redactData(data));
   return text === undefined ? redactUnknownWords(line) : redactUnknownWords(before) + render(text);
 };
 
-/** Returns the last line of a command's output, redacted. It skips the hint at `--help` that Docker appends. */
+/** Returns the last line of a command's output that may have the cause of its failure, redacted. */
 export const lastErrorLine = (output: string): string => {
-  const line = output
-    .split('\n')
-    .findLast((text) => text.trim() !== '' && !text.includes('docker run --help'));
-  return describeOutputLine(clean(line ?? '', 300).trim());
+  const lines = output.split('\n').filter((line) => line.trim() !== '');
+  const line = lines.findLast((text) => !isAfterword(text)) ?? lines.at(-1);
+  return describeOutputLine(clean(line ?? '', 400).trim());
 };

@@ -2,6 +2,7 @@ import type { Message } from '../base/text/message.ts';
 import type { Secret } from '../base/text/secret.ts';
 import type { Millis } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
+import type { PullProgress } from './pull-progress.ts';
 import { quote } from './quote.ts';
 
 /** A remote command as a value. `commandLine` makes the string that is sent, shown to people and tested. */
@@ -23,8 +24,8 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly input?: Secret;
   /** More standard input, which is streamed from another host after `input`. */
   readonly feed?: Feed;
-  /** Whether its last line of output is shown while it runs. */
-  readonly showsOutput?: true;
+  /** Set if it prints the progress of a pull, which is shown while it runs. */
+  readonly reportsPull?: true;
   readonly effect: Effect;
   /** Its time limit on a quick host. */
   readonly timeout: Millis;
@@ -77,8 +78,8 @@ export type Feed = { readonly from: string; readonly command: Command<'reads'> }
  */
 export const BYTES_FOLLOW = 'weave-console-bytes';
 
-/** The progress of a running command: its latest line of output, or how many bytes of its feed were sent. */
-export type Progress = { readonly line: string } | { readonly sent: number; readonly total: number };
+/** The progress of a running command: that of its pull, or how many bytes of its feed were sent. */
+export type Progress = PullProgress | { readonly sent: number; readonly total: number };
 
 type Output = { readonly stdout: string; readonly stderr: string; readonly took: Millis };
 

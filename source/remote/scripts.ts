@@ -15,6 +15,7 @@ import hooksPutBack from './scripts/hooks/put-back.sh' with { type: 'text' };
 import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
 import jobRun from './scripts/job/run.sh' with { type: 'text' };
 import libDocker from './scripts/lib/docker.sh' with { type: 'text' };
+import libDockerError from './scripts/lib/docker-error.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
@@ -140,6 +141,7 @@ const includes = {
   'job/run.sh': jobRun,
   'lib/keep.sh': libKeep,
   'lib/start-units.sh': libStartUnits,
+  'lib/docker-error.sh': libDockerError,
   'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
   'lib/docker.sh': libDocker,

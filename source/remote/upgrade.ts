@@ -14,6 +14,9 @@ export const EXIT_HOST_UNCHANGED = 78;
 /** How long a pull or copy of images may take, in ms. `scripts/lib/time-limit.sh` has the same limit. */
 const IMAGE_TIMEOUT = 1_800_000;
 
+/** How long a download may take, in ms: directly, and then through a proxy. */
+const DOWNLOAD_TIMEOUT = 150_000;
+
 /** Returns the path of the installed weave script, or of `weave.new` or `weave.old` beside it. */
 const scriptPath = ({ weave }: HostConfig, place: ScriptPlace): string =>
   place === 'installed' ? weave : `${weave}.${place}`;
@@ -31,7 +34,7 @@ const senderCommand = (
  * It stores nothing: it is for the checksum in the plan.
  */
 export const previewDownload = (address: string): Command<'reads'> =>
-  senderCommand('script-preview', scripts.scriptPreview, [address]);
+  senderCommand('script-preview', scripts.scriptPreview, [address], DOWNLOAD_TIMEOUT);
 
 /** Builds the command that prints a weave script of this host, to copy it to another. */
 export const sendScript = (peer: HostConfig, place: ScriptPlace): Command<'reads'> =>
@@ -91,7 +94,7 @@ export const installScript = (
 export const pullImages = (peer: HostConfig, images: readonly string[]): Command<'changes'> =>
   changes('images-pull', scripts.imagesPull, [...weaveSetupArguments(peer), ...images], IMAGE_TIMEOUT, {
     says: images.map((image) => `docker pull ${quote(image)}`).join('; ') || undefined,
-    showsOutput: true,
+    reportsPull: true,
   });
 
 /** Builds the command that loads into Docker the images that `feed` brings from another host. */

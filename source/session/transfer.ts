@@ -1,7 +1,6 @@
-import { clean } from '../base/text/clean.ts';
 import { endSentence } from '../base/text/formatting.ts';
-import { redactUnknownWords } from '../base/text/secret.ts';
 import type { HostAddress } from '../host/inventory.ts';
+import { lastErrorLine } from '../host/reasons.ts';
 import type { ChangingShell, RemoteShell } from '../ports.ts';
 import {
   BYTES_FOLLOW,
@@ -11,6 +10,7 @@ import {
   type Progress,
   succeeded,
 } from '../remote/command.ts';
+import { parsePullProgress, withoutPullProgress } from '../remote/pull-progress.ts';
 
 // Copies a file or stream from one host to another through the console, such as weave's images in an upgrade. The
 // sending command prints a header such as `weave-console-bytes 52133`, and then the bytes.
@@ -18,10 +18,6 @@ import {
 /** The line before the payload, with its size in bytes. A login banner may come before it. */
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;
-
-/** Returns the last line of a command's output, cleaned and without what may be a secret. */
-export const lastLine = (text: string): string =>
-  redactUnknownWords(clean(text.trim().split('\n').at(-1) ?? '', 200));
 
 /**
  * Runs a command that sends a file or stream, and passes the bytes after its header to `take` until that returns false.
@@ -55,8 +51,25 @@ export const receiveBytes = async (
   });
   if (!isWanted || succeeded(outcome)) return null;
   if ('why' in outcome) return endSentence(outcome.why.text);
-  return endSentence(lastLine(outcome.stderr) || 'it was ended');
+  return endSentence(lastErrorLine(outcome.stderr) || 'it was ended');
 };
+
+/** Runs a pull, and reports its lines of progress. The outcome has only its other output. */
+async function followPull(
+  shell: ChangingShell,
+  command: Command<'changes'>,
+  onProgress: (progress: Progress) => void,
+): Promise<Outcome> {
+  let unfinishedLine = '';
+  const onOutput = (text: string) => {
+    const lines = (unfinishedLine + text).split('\n');
+    unfinishedLine = lines.pop()?.slice(0, LONGEST_BANNER) ?? '';
+    const progress = lines.flatMap((line) => parsePullProgress(line) ?? []).at(-1);
+    if (progress) onProgress(progress);
+  };
+  const outcome = await shell.change(command, { onOutput });
+  return 'stdout' in outcome ? { ...outcome, stdout: withoutPullProgress(outcome.stdout) } : outcome;
+}
 
 /**
  * Runs a changing command and reports its progress. If it has a `feed`, the output of a command on another host is
@@ -68,9 +81,9 @@ export const changeWithProgress = async (
   shellOf: (host: HostAddress) => RemoteShell,
   onProgress: (progress: Progress) => void,
 ): Promise<Outcome> => {
-  const { feed, showsOutput } = command;
-  if (feed === undefined)
-    return shell.change(command, showsOutput && { onOutput: (text) => onProgress({ line: lastLine(text) }) });
+  const { feed, reportsPull } = command;
+  if (reportsPull) return followPull(shell, command, onProgress);
+  if (feed === undefined) return shell.change(command);
   let sent = 0;
   let problem: string | null = null;
   const outcome = await shell.change(command, {

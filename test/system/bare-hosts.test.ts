@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
+import { describeChange } from '../../source/change/describe/describe.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import { releaseImages } from '../../source/demo/releases.ts';
 import { standInScript } from '../../source/demo/sandbox/scripts.ts';
 import type { Site } from '../support/change/change-site.ts';
-import { addresses, changeTest, run } from '../support/change/change-test.ts';
+import { addresses, begin, changeTest, run } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
 import { memoryTest } from '../support/change/memory-test.ts';
 import { fullOnly } from '../support/runner/depth.ts';
@@ -13,13 +14,15 @@ const inMemory = memoryTest();
 const [, h2 = '', h3 = ''] = addresses(3);
 const add = { kind: 'add-peer', target: h3, reason: '' } as const;
 
-const makeBare = ({ demo }: Site, name: string, { reachesRegistry = false } = {}) => {
+type Hosts = { readonly demo: Pick<Site['demo'], 'testbed'> };
+
+const makeBare = ({ demo }: Hosts, name: string, { reachesRegistry = false } = {}) => {
   const machine = demo.testbed.machine(name);
   machine.makeBare();
   machine.reachesRegistry = reachesRegistry;
 };
 
-const expectInstalled = ({ demo }: Site, name: string) => {
+const expectInstalled = ({ demo }: Hosts, name: string) => {
   const { files, images, host } = demo.testbed.machine(name);
   expect(files.read('bin/weave')).toBe(standInScript('weave', '2.8.1'));
   expect(images).toEqual(new Set(releaseImages('2.8.1')));
@@ -49,6 +52,25 @@ it('creates a cluster from a download, if only one host reaches a registry', ful
   makeBare(site, 'h2', { reachesRegistry: true });
   const create = { kind: 'bootstrap', target: null, reason: '', args: { download: '2.8.1' } } as const;
   expect(await run(openConsole(), create)).toMatchObject({ how: 'finished' });
+  for (const name of ['h1', 'h2']) expectInstalled(site, name);
+});
+
+it('says why no host can pull, and pulls again at r', async () => {
+  const site = await inMemory.openSite({ scenario: 'fresh-hosts', peers: 2 });
+  for (const name of ['h1', 'h2']) makeBare(site, name);
+  const create = { kind: 'bootstrap', target: null, reason: '', args: { download: '2.8.1' } } as const;
+  const change = await begin(inMemory.openConsole(), create);
+  const human = { expects: ['*'], givesUpAt: 'image-source' };
+  for (const isRegistryBack of [false, true]) {
+    await expect(inMemory.drive(change, human)).rejects.toThrow('No host has');
+    const { run, steps, now } = change.snapshot();
+    expect(JSON.stringify(describeChange(run, steps, now))).toMatch(
+      /h1 could not pull: Error response from daemon: .*connection refused.*pull again/,
+    );
+    for (const machine of site.demo.testbed.peers) machine.reachesRegistry = isRegistryBack;
+    change.send({ kind: 'retry' });
+  }
+  expect(await inMemory.drive(change, human)).toMatchObject({ how: 'finished' });
   for (const name of ['h1', 'h2']) expectInstalled(site, name);
 });
 

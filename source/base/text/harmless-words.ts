@@ -73,6 +73,12 @@ const PROGRAM_WORDS = new Set(
   writable write written wrong xenix yes yet you your`.split(/\s+/),
 );
 
+/** What Docker says of containers and pulls in the errors that can't be shown whole. */
+const DOCKER_WORDS =
+  'anonymous attempts blobs contains desc fetch fs getting nul oauth oci register rootfs rpc runc shim stat toomanyrequests variable'.split(
+    ' ',
+  );
+
 /** What a site's hooks commonly say of a drain or a replica. */
 const HOOK_WORDS =
   `alert alerts backup balancer behind catch catching caught commit database drain drained draining
@@ -80,7 +86,7 @@ const HOOK_WORDS =
   proposal queue recovering recovery replica replicas replication requests sessions standby syncing took traffic
   transferred unhealthy warming`.split(/\s+/);
 
-const WORDS = new Set([...PROGRAM_WORDS, ...HOOK_WORDS]);
+const WORDS = new Set([...PROGRAM_WORDS, ...DOCKER_WORDS, ...HOOK_WORDS]);
 
 /** Matches text that is harmless because of its format, whatever its letters are. */
 const HARMLESS_FORM = new RegExp(

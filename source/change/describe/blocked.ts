@@ -8,6 +8,7 @@ import type { Run } from '../engine/run.ts';
 import { titleOfChange } from '../engine/titles.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
+import { fallbackReasonLines, verbToRepeat } from './fallback.ts';
 import {
   choiceAction,
   indentedLine,
@@ -84,7 +85,7 @@ function blockedLines(run: Run, step: Step, blocks: readonly CheckRecord[], like
   const lines = [
     line(headline(run, step), { tone: 'critical', label: '✖ ' }),
     '',
-    ...detailLines(shown.flatMap(resultTexts)),
+    ...detailLines([...fallbackReasonLines(run, [step]), ...shown.flatMap(resultTexts)]),
   ];
   if (isPlan(run) && likelyCause && !hasOwnAdvice(shown)) {
     const cause = likelyCause(reasons);
@@ -92,7 +93,8 @@ function blockedLines(run: Run, step: Step, blocks: readonly CheckRecord[], like
   }
   lines.push(...lockHintLines(run, reasons.flatMap(resultTexts)));
   const next = isPlan(run) ? 'Nothing runs before you start it.' : 'When it is fixed, you are asked again.';
-  lines.push('', `Checked every few seconds. ${next}`);
+  const verb = verbToRepeat(run, step);
+  lines.push('', `Checked every few seconds. ${verb ? `To ${verb} again, press r.` : next}`);
   return lines;
 }
 
@@ -103,7 +105,8 @@ function blockedActions(run: Run, step: Step, blocks: readonly CheckRecord[]): r
     actions.push(panelAction('override', 'override (asks for a reason and the cluster name)', 'override'));
   if (!isPlan(run)) actions.push(...skipAction(run, step));
   actions.push(...choiceAction(run), ...rollbackAction(run, step));
-  actions.push(panelAction('check', 'check now'), leaveAction(run));
+  const verb = verbToRepeat(run, step);
+  actions.push(panelAction('check', verb ? `${verb} again` : 'check now'), leaveAction(run));
   return actions;
 }
 

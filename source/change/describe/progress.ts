@@ -4,6 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { succeeded } from '../../remote/command.ts';
+import type { PullProgress } from '../../remote/pull-progress.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckRecord, partsOfResult } from '../checks/result.ts';
 import { hostsInTheWay } from '../engine/absence.ts';
@@ -84,14 +85,23 @@ function checkStatusLines(
 
 const BAR_WIDTH = 30;
 
-/** Shows the progress of a running command: its latest line, or a bar for a transfer. */
+const megabytes = (bytes: number): string => (bytes / 1e6).toFixed(1);
+
+function describePull({ image, imageNumber, imageCount, completeLayers, layers, bytes }: PullProgress) {
+  const title = `Image ${imageNumber} of ${imageCount}: ${image}`;
+  if (layers === 0) return [title, 'Waiting for the registry.'];
+  const rest = bytes > 0 && completeLayers < layers ? ` Downloading: ${megabytes(bytes)} MB so far.` : '';
+  return [title, `Layers complete: ${Math.min(completeLayers, layers)} of ${layers}.${rest}`];
+}
+
+/** Shows the progress of a running command: that of a pull, or a bar for a transfer. */
 const progressLines = (phase: StepPhase | undefined): readonly DraftLine[] => {
   const progress = phase?.phase === 'running' ? phase.progress : undefined;
   if (progress === undefined) return [];
-  if ('line' in progress) return [indentedLine(progress.line)];
+  if ('image' in progress) return describePull(progress).map((text) => indentedLine(text));
   const { sent, total } = progress;
   const bar = '#'.repeat(Math.floor(BAR_WIDTH * Math.min(1, sent / total))).padEnd(BAR_WIDTH, '·');
-  return [indentedLine(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`)];
+  return [indentedLine(`[${bar}] ${megabytes(sent)} of ${megabytes(total)} MB`)];
 };
 
 const MARKS = { skipped: '–', done: '✔', waiting: '·', running: '◐' };

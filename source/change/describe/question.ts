@@ -1,6 +1,5 @@
-import { groupsBy } from '../../base/majority.ts';
-import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
-import { hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
+import { lowerFirst } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
@@ -10,6 +9,7 @@ import { formatStepHosts, renderForRun, withFullNames } from '../engine/titles.t
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';
 import { detailLines, effectsForLog, questionEffectLines } from './effects.ts';
+import { fallbackReasonLines } from './fallback.ts';
 import {
   type DraftPanel,
   indentedLine,
@@ -76,26 +76,6 @@ export const buildConfirmation = (
     // The question was about several hosts, but the operator answered it for the first one only.
     ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
   };
-};
-
-/**
- * Says why these steps are needed, if they are a fallback: another way to do the work of steps that have failed. Hosts
- * with the same failure share a line.
- */
-const fallbackReasonLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
-  const failures: { id: string; text: Message }[] = [];
-  for (const [index, step] of allSteps(run).entries()) {
-    const phase = run.phases[index];
-    // A failed step that has a fallback counts as skipped.
-    if (phase?.phase !== 'skipped' || !phase.failure) continue;
-    const fallback = commandOf(step)?.fallback;
-    if (fallback && steps.some(({ id }) => id === fallback.step))
-      failures.push({ id: step.on ?? '', text: msg`could not ${fallback.couldNot}: ${phase.failure}` });
-  }
-  return groupsBy(failures, ({ text }) => messageKey(text)).flatMap((same) => [
-    msg`${listHosts(same)} ${same[0].text}`,
-    '',
-  ]);
 };
 
 /** Says in which order these steps on several hosts run. */

@@ -17,6 +17,7 @@ import { watchEffects } from './after-start.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
 import { onHookOutcome, withPutBackFirst } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
+import { returnFromFallback } from './fallback.ts';
 import { interruptDrains, onHookEnded, withJointOutageBegun, withJointOutageEnded } from './joint-outage.ts';
 import { onWorkDone } from './maintenance.ts';
 import { withObservedMisses } from './missed-restart.ts';
@@ -250,6 +251,8 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
 const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
   if (phase === 'running') return ignoreEvent(run);
+  const wayBack = phase === 'blocked' && run.lock.kind === 'held' ? returnFromFallback(run, step, now) : null;
+  if (wayBack) return wayBack;
   if (phase !== 'failed' && phase !== 'uncertain') return withEffects(run, readHostsEffect(step));
   return run.lock.kind === 'held' ? enterStep({ ...run, confirmedGroup: null }, now) : ignoreEvent(run);
 };

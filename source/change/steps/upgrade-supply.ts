@@ -26,6 +26,7 @@ import {
   findTargetScriptPlace,
   hasRoomForImages,
   type ImageSet,
+  imagesMissingOnHost,
   imagesOfTarget,
   type TargetRelease,
   targetImagesPresent,
@@ -168,9 +169,10 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
   const id = peer.address;
   const command = (context: CheckContext) => {
     const upgradeFacts = upgradeFactsOf(context, id);
-    const names = images.names(upgradeFacts);
-    const from =
-      upgradeFacts && findImageHolder(context, reachableFirst(context, donors), upgradeFacts, names);
+    if (!upgradeFacts) return null;
+    // A donor may have lost an image to a prune that the peer still has.
+    const names = imagesMissingOnHost(upgradeFacts, images);
+    const from = findImageHolder(context, reachableFirst(context, donors), upgradeFacts, names);
     return from ? loadImages(peer, { from: from.address, command: sendImages(from, names) }, names) : null;
   };
   return step({
@@ -184,8 +186,8 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
         mandatoryCheck('image-source', 'A host has the images', (context) => {
           const upgradeFacts = upgradeFactsOf(context, id);
           if (!upgradeFacts || command(context)) return null;
-          const advice = msg`Bring them to ${hostRef(id)} with docker load.`;
-          return msg`No host has ${images.names(upgradeFacts).join(', ')} for ${upgradeFacts.architecture}. ${advice}`;
+          const advice = msg`Without a registry, bring them to ${hostRef(id)} with docker load.`;
+          return msg`No host has ${imagesMissingOnHost(upgradeFacts, images).join(', ')} for ${upgradeFacts.architecture}. ${advice}`;
         }),
       ),
     ],

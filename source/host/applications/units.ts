@@ -1,5 +1,4 @@
 import { clean } from '../../base/text/clean.ts';
-import { redactUnknownWords } from '../../base/text/secret.ts';
 import { type ProbeFields, parseInteger, splitFirstWord } from '../probe-fields.ts';
 import { describeOutputLine } from '../reasons.ts';
 
@@ -68,10 +67,6 @@ const parseTimestamp = (text = ''): number | null => {
   return Date.parse(`${day}T${time}Z`) || null;
 };
 
-/** Docker's errors are shown whole, unless they may quote the command or the variables of a container. */
-const redactError = (line: string): string =>
-  /oci runtime|exec:|=/i.test(line) ? redactUnknownWords(line) : describeOutputLine(line);
-
 function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUnit {
   const properties = new Map(line.split(';').map((pair) => splitFirstWord(pair.replace('=', ' '))));
   const word = (name: string) => clean(properties.get(name) ?? '', 40);
@@ -101,7 +96,7 @@ function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUni
     activeAt: parseTimestamp(properties.get('ActiveEnterTimestamp')),
     inactiveAt: parseTimestamp(properties.get('InactiveEnterTimestamp')),
     changedAt: Math.max(...STATE_CHANGES.map((name) => parseTimestamp(properties.get(name)) ?? 0)),
-    error: redactError(clean(errors.get(name) ?? '', 300)) || null,
+    error: describeOutputLine(clean(errors.get(name) ?? '', 300)) || null,
     stops: units(DEPENDENCIES.stops),
     startedBy: units(DEPENDENCIES.startedBy),
     triggeredBy: units(DEPENDENCIES.triggeredBy),

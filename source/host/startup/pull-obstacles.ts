@@ -101,6 +101,6 @@ export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt']): Obst
   return possibleObstacle(
     (on) =>
       msg`Each ${when} on ${on} runs ${named}. Weave stays down if that fails, as it does while the ${server} is away.`,
-    `Check that the ${server} answers there, or remove that command first.`,
+    `Check that the ${server} answers there, or first remove that command${isOnlyDocker ? ', or let it fail by - or || true' : ''}.`,
   );
 }

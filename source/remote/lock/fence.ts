@@ -16,10 +16,10 @@ export const fence = (
   folders: LockFolders,
   claim: Claim,
 ): Command<'changes'> => {
-  const { name, script, timeout, feed, showsOutput } = command;
+  const { name, script, timeout, feed, reportsPull } = command;
   const args = [leasePaths(folders.runtimeDir).folder, folders.stateDir, name, script, ...command.args];
   const input = new Secret(`${inputLines(claim.token, claim.prefix).reveal()}${revealInput(command)}`);
-  return changes(`fenced-${name}`, scripts.lockFence, args, timeout + 5_000, { input, feed, showsOutput });
+  return changes(`fenced-${name}`, scripts.lockFence, args, timeout + 5_000, { input, feed, reportsPull });
 };
 
 const REFUSALS = Object.keys(REASONS.fence) as (keyof typeof REASONS.fence)[];

@@ -2,11 +2,11 @@ import { formatTimeout } from '../../base/text/formatting.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { NOT_TESTED } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { lastErrorLine } from '../../host/reasons.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
 import { explainShellError, wantsPassword } from '../../remote/shell-errors.ts';
 import { describeFailedProgram, linesOfKind } from '../../remote/traffic.ts';
-import { lastLine } from '../transfer.ts';
 
 // Talks to the script that a traffic test runs on a host. The script prints some lines and `done` when it is up, and
 // again after each request. An empty line of input only keeps it alive.
@@ -58,7 +58,7 @@ const describeEarlyEnd = (outcome: Outcome, lines: readonly string[]): ChannelSt
   if ('why' in outcome) return failed(outcome.why.text);
   if (wantsPassword(outcome.stderr))
     return { ...failed('it needs root, and sudo wants a password'), wantsPassword: true };
-  const output = lastLine(outcome.stderr);
+  const output = lastErrorLine(outcome.stderr);
   const detail = output && ` (${output})`;
   return failed(explainShellError(outcome.stderr) ?? `its end of the test did not start${detail}`);
 };

@@ -20,6 +20,7 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type ConnectionReport, reportConnection } from '../../findings/connection/report.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { HostConfig } from '../../host/inventory.ts';
+import { lastErrorLine } from '../../host/reasons.ts';
 import type { Outcome } from '../../remote/command.ts';
 import {
   answerLines,
@@ -32,7 +33,6 @@ import {
 import { explainShellError } from '../../remote/shell-errors.ts';
 import { describeFailedProgram } from '../../remote/traffic.ts';
 import type { Session } from '../model.ts';
-import { lastLine } from '../transfer.ts';
 import type { TrafficPorts } from './channel.ts';
 import { findDrops, type Trial } from './find-drops.ts';
 
@@ -66,7 +66,7 @@ const whyNoAnswer = (outcome: Outcome, { host, container }: ContainerMatch): Mes
   if (answerLines(outcome.stdout, 'gone').length > 0) return `${container.name} has stopped`;
   const broken = describeFailedProgram(outcome.stdout.split('\n'));
   if (broken) return broken;
-  const error = lastLine(outcome.stderr);
+  const error = lastErrorLine(outcome.stderr);
   const detail = error && ` (${error})`;
   return explainShellError(outcome.stderr) ?? msg`the test gave no result on ${hostRef(host)}${detail}`;
 };

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { reviveContainers } from '../../../source/remote/revive.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
@@ -8,8 +9,8 @@ const peer = { ...inventoryPeer(), weave: 'weave' };
 it('runs exactly the commands that it shows, also after one has failed', () => {
   const host = stubHost({
     systemctl: ':',
-    docker: 'echo docker "$@"; [ "$2" != bad ]',
-    weave: 'echo weave "$@"',
+    docker: 'echo docker "$@" >>{}/calls; [ "$2" != bad ]',
+    weave: 'echo weave "$@" >>{}/calls',
   });
   onTestFinished(host.remove);
   const command = reviveContainers(peer, [
@@ -27,14 +28,16 @@ it('runs exactly the commands that it shows, also after one has failed', () => {
     'docker restart web',
   ];
   expect(command.says).toBe(lines.join('; '));
-  expect(host.run(command)).toMatchObject({ status: 1, stdout: `${[...lines, lines[0]].join('\n')}\n` });
+  expect(host.run(command).status).toBe(1);
+  expect(readFileSync(`${host.folder}/calls`, 'utf8')).toBe(`${[...lines, lines[0]].join('\n')}\n`);
 });
 
 it('starts a container again once the target of its --link runs, and attaches it only then', () => {
   const host = stubHost({
     systemctl: ':',
-    docker: 'case $2 in app) [ -e "$0.web" ] ;; web) [ -e "$0.db" ] ;; esac && : >"$0.$2" && echo "$@"',
-    weave: 'echo "$@"',
+    docker:
+      'case $2 in app) [ -e "$0.web" ] ;; web) [ -e "$0.db" ] ;; esac && : >"$0.$2" && echo "$@" >>{}/calls',
+    weave: 'echo "$@" >>{}/calls',
   });
   onTestFinished(host.remove);
   const command = reviveContainers(peer, [
@@ -43,10 +46,8 @@ it('starts a container again once the target of its --link runs, and attaches it
     { verb: 'start', name: 'web' },
     { verb: 'start', name: 'db' },
   ]);
-  expect(host.run(command)).toMatchObject({
-    status: 0,
-    stdout: 'start db\nstart web\nstart app\nattach app\n',
-  });
+  expect(host.run(command).status).toBe(0);
+  expect(readFileSync(`${host.folder}/calls`, 'utf8')).toBe('start db\nstart web\nstart app\nattach app\n');
 });
 
 it.each([

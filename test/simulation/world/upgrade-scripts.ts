@@ -32,8 +32,10 @@ export const upgradeScripts: Readonly<Record<string, Script>> = {
     return result(0);
   },
   'images-pull': async (machine, args) => {
-    for (const image of args.slice(4))
-      if ((await call(machine, 'docker', 'pull', image)).code !== 0) return unchanged;
+    for (const image of args.slice(4)) {
+      const { code, stderr } = await call(machine, 'docker', 'pull', image);
+      if (code !== 0) return { ...unchanged, stderr };
+    }
     return result(0);
   },
   'images-load': async (machine, _, input) =>
@@ -52,6 +54,12 @@ export const upgradeScripts: Readonly<Record<string, Script>> = {
   },
 };
 
+async function imageFields(machine: Machine): Promise<readonly string[]> {
+  const { code, stdout } = await call(machine, 'docker', 'images');
+  if (code === 0 && stdout.trim() === '') return ['image-for '];
+  return linesOf(stdout).map((name) => `image-for amd64 ${name.split(' ')[0]}`);
+}
+
 /** Returns the lines that `probe-extended.sh` adds for an upgrade, without their `= `. `weave` is the path of the script. */
 export const upgradeFields = async (machine: Machine, weave: string): Promise<readonly string[]> => [
   'upgrade yes',
@@ -61,7 +69,5 @@ export const upgradeFields = async (machine: Machine, weave: string): Promise<re
       return text && version ? `script-${place} ${version} ${sha256(text)} ${imageOwner(version)}` : [];
     },
   ),
-  ...linesOf((await call(machine, 'docker', 'images')).stdout).map(
-    (name) => `image-for amd64 ${name.split(' ')[0]}`,
-  ),
+  ...(await imageFields(machine)),
 ];

@@ -7,6 +7,8 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/^= (user|uid|tool|file-mode|pace) .*/gm, '= $1'],
   [/^= root-folder .*\n/gm, ''],
   [/^(= stamp [a-z-]+):.*/gm, '$1'],
+  // The recorded hosts ran scripts that reported no progress, and didn't mark Docker's errors.
+  [/^= pulling .*\n|^weave-console-reason docker-said /gm, ''],
   // Real hosts have apt, and simulated ones don't.
   [/^= stamp docker-update\n/gm, ''],
   // Only the addresses in these lines are read, of which a simulated end has those on weave.

@@ -137,6 +137,7 @@ const helperFiles = [
   'assemble-script.ts',
   'command.ts',
   'line-on-input.ts',
+  'pull-progress.ts',
   'quote.ts',
   'shell-errors.ts',
   'sudo.ts',

@@ -14,7 +14,6 @@ import {
   installScript,
   placeScript,
   previewDownload,
-  pullImages,
   sendScript,
   swapScript,
 } from '../../../source/remote/upgrade.ts';
@@ -129,17 +128,6 @@ it.each([
   });
 });
 
-it.each([
-  ['all are pulled', 'echo "$*"', 0, 'pull site/weave:2.9.0\npull site/weavedb:latest\n'],
-  ['the first fails', 'echo "$*"; exit 1', EXIT_HOST_UNCHANGED, 'pull site/weave:2.9.0\n'],
-])('pulls images without running a weave script: %s', (_, docker, status, stdout) => {
-  const { peer, send } = openHost({ docker });
-  expect(send(pullImages(peer, ['site/weave:2.9.0', 'site/weavedb:latest']))).toMatchObject({
-    status,
-    stdout,
-  });
-});
-
 it('knows the images that Red Hat’s Docker lists with docker.io/ in front', () => {
   const name = 'docker.io/rajchaudhuri/weave:2.9.0';
   const { run, peer } = openHost({
@@ -180,15 +168,27 @@ it('downloads by wget on a host without curl', () => {
 });
 
 it.each([
-  ['never answers', '', 45],
-  ['stops in the middle', 'echo Pulling; ', 300],
-])('gives up on a registry that %s', (_, output, seconds) => {
-  const { peer, send } = openHost({
-    docker: `${output}exec sleep 600`,
-    timeout: `[ "$1" != ${seconds} ] || exit 124; shift; exec "$@"`,
+  ['a profile', '.profile', 'export https_proxy="http://proxy:3128"', 'exit 6'],
+  [
+    'a profile that sets one variable from another',
+    '.profile',
+    'http_proxy=http://proxy:3128\nexport https_proxy=$http_proxy',
+    'exit 6',
+  ],
+  ["curl's own settings", '.curlrc', 'insecure\nproxy = "http://proxy:3128"', 'exit 6'],
+  [
+    'a profile, where a portal answers directly',
+    '.profile',
+    'export HTTPS_PROXY=http://proxy:3128',
+    "echo '<html>'",
+  ],
+])('downloads through the proxy of %s', (_, file, text, direct) => {
+  const { send, write, folder } = openHost({
+    curl: `if [ "$https_proxy" = http://proxy:3128 ]; then echo '#!/bin/sh'; else ${direct}; fi`,
   });
-  expect(send(pullImages(peer, ['site/weave:2.9.0']))).toMatchObject({
-    status: EXIT_HOST_UNCHANGED,
-    stderr: expect.stringMatching(`pull-stalled ${seconds}\n$`),
+  write(file, `${text}\n`);
+  expect(send(previewDownload('URL'), `export HOME=${folder}; `)).toMatchObject({
+    status: 0,
+    stdout: 'weave-console-bytes 0\n#!/bin/sh\n',
   });
 });

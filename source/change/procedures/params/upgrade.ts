@@ -1,7 +1,6 @@
 import { majorityOf } from '../../../base/majority.ts';
 import { errorMessage } from '../../../base/text/formatting.ts';
 import { consoleCommand, msg } from '../../../base/text/message.ts';
-import { Secret } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { fixedPeers } from '../../../cluster/members/queries.ts';
@@ -10,7 +9,6 @@ import type { HostState } from '../../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import {
   compareNumerically,
-  downloadUrl,
   isOlderVersion,
   isVersion,
   mostCommonRelease,
@@ -20,10 +18,10 @@ import {
   upgradeProgress,
 } from '../../../host/release.ts';
 import type { UpgradeFacts } from '../../../host/upgrade-facts.ts';
-import { previewDownload } from '../../../remote/upgrade.ts';
 import type { Arguments, Lookups, ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, listField, textField } from '../../saved-state.ts';
 import type { UpgradeTarget } from '../../steps/upgrade-supply.ts';
+import { downloadRelease } from './download.ts';
 
 // Turns the arguments of `upgrade` into the release to install. A release is identified by its `weave` script.
 // Beside the installed script, a host may have `weave.new` (staged by an upgrade) and `weave.old` (replaced by one).
@@ -104,37 +102,16 @@ const parseVersion = (word: string): string => {
 const neitherFileNorHost = (word: string, error: unknown) =>
   new UsageProblem(`There is no file "${word}", and ${errorMessage(error)}`);
 
-/** How many hosts are asked for a download. Some may have no internet access, or no download tool. */
-const DOWNLOAD_ATTEMPTS = 3;
-
-/**
- * Resolves `--download`. Releases have no checksum, so one peer downloads the script first, and all must get the same
- * bytes.
- */
+/** Resolves `--download`. */
 const fromDownload = async (
   version: string,
-  { view, fetchScript, scripts }: Lookups,
-  hosts: readonly HostState[] = fixedPeers(view).map(({ host }) => host),
-): Promise<ReleaseSource> => {
-  const address = downloadUrl(version);
-  const readable = hosts.filter(({ reading }) => reading?.kind === 'facts');
-  const problems: string[] = [];
-  const candidates = readable.length > 0 ? readable : hosts;
-  for (const { peer } of candidates.slice(0, DOWNLOAD_ATTEMPTS)) {
-    const answer = await fetchScript(peer.address, previewDownload(address));
-    if ('problem' in answer) {
-      problems.push(
-        `${peer.address} can't download ${address}: ${answer.problem} Check the version, or use a file.`,
-      );
-      continue;
-    }
-    const release = scripts.identify(answer.text, address);
-    if (release.version !== version)
-      throw new UsageProblem(`${address} has weave ${release.version}. Nothing was changed.`);
-    return { release, source: 'download', from: '', text: new Secret(answer.text) };
-  }
-  throw new UsageProblem(problems[0] ?? `${view.cluster} has no peers.`);
-};
+  lookups: Lookups,
+  hosts: readonly HostState[] = fixedPeers(lookups.view).map(({ host }) => host),
+): Promise<ReleaseSource> => ({
+  ...(await downloadRelease(version, lookups, hosts)),
+  source: 'download',
+  from: '',
+});
 
 /** Returns the release that `choose` picks from the scripts on these hosts, and one host that has it. */
 const fromHosts = async (

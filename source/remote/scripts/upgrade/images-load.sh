@@ -7,6 +7,9 @@
 
 . ./lib/weave-setup.sh
 . ./lib/time-limit.sh
+. ./lib/docker-error.sh
 
 # shellcheck disable=SC2086 # The prefix is split into words.
-gated $timeout docker load -q || exit 78
+{ errors=$(gated $timeout docker load -q 2>&1 >&3); } 3>&1 && exit
+docker_failed "$errors"
+exit 78

@@ -24,9 +24,8 @@ rm -f -- "$draft"
 set -C
 
 if [ -n "$address" ]; then
-  # Report the error up to its first line end or other unprintable character.
-  why=$({ download "$address" >"$draft"; } 2>&1) ||
-    refuse 78 download-failed "${why%%[![:print:]]*}"
+  # Report the last error.
+  why=$({ download "$address" >"$draft"; } 2>&1) || refuse 78 download-failed "${why##*[![:print:]]}"
 else
   why=$({ $timeout cat >"$draft"; } 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi

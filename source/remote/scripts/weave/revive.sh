@@ -10,6 +10,16 @@
 
 set -f
 
+# start_container start|restart NAME: Docker's error may quote the container's command or a variable, which must stay
+# on this host. The cause follows the last colon.
+start_container() {
+  errors=$(gated docker "$1" "$2" 2>&1 >/dev/null) && return
+  printf '%s\n' "$errors" | sed 's/: unknown$//' | sed -E 's/(exec: |`).*: /\1(removed): /; t
+    s/([^ ]=).*: /\1(removed): /; t
+    s/(exec: |`|[^ ]=).*/\1(removed)/' >&2
+  return 1
+}
+
 code=0
 while [ $# -ge 3 ]; do
   count=$(($# / 3)) put_off=' ' has_started=
@@ -20,7 +30,7 @@ while [ $# -ge 3 ]; do
     *" $2 "*) ;;
     *)
       case $1 in
-      start | restart) if gated docker "$1" "$2"; then has_started=yes; else put_off="$put_off$2 "; fi ;;
+      start | restart) if start_container "$1" "$2"; then has_started=yes; else put_off="$put_off$2 "; fi ;;
       connect) gated docker network connect weave "$2" ;;
       attach) run_weave attach $3 "$2" ;;
       esac </dev/null || code=1
