@@ -8,7 +8,7 @@ import { DATA_IMAGE, isDataImage, isImageName } from '../release.ts';
 import { nextVersion } from './next-version.ts';
 import { fatalObstacle, type ObstacleResult, possibleObstacle, uncheckedObstacle } from './obstacle.ts';
 import { versionGap } from './setup-gaps.ts';
-import { launchVariable } from './startup.ts';
+import { routerName } from './startup.ts';
 
 // What weave would have to pull or download while it is down.
 
@@ -36,8 +36,8 @@ function imageGap(facts: HostFacts): HostGap | null {
  */
 function adviceToFetch(facts: HostFacts, missing: readonly string[]): Message {
   if (!facts.launchImages.known) return 'Run weave setup there first.';
-  const dataContainer = `${launchVariable(facts, 'WEAVE_CONTAINER_NAME') ?? 'weave'}db`;
-  const canTag = (name: string) => isDataImage(name) && hasDataVolume(facts) && isImageName(dataContainer);
+  const dataContainer = `${routerName(facts)}db`;
+  const canTag = (name: string) => isDataImage(name) && hasDataVolume(facts);
   const commands = missing.map((name) =>
     canTag(name)
       ? `docker tag $(docker inspect -f '{{.Image}}' --type container ${dataContainer}) ${name}`

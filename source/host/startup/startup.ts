@@ -129,6 +129,10 @@ export const launchOption = (facts: Facts, name: string): string | null => {
 export const launchVariable = (facts: HostFacts, name: string): string | null =>
   analyzeStartup(facts).variables.get(name)?.value || facts.start.unitVariables[name] || null;
 
+/** Returns the name of weave's container on a host, in a form that is safe in a command. */
+export const routerName = (facts: HostFacts): string =>
+  /^\w[\w.-]*$/.exec(launchVariable(facts, 'WEAVE_CONTAINER_NAME') ?? '')?.[0] ?? 'weave';
+
 /**
  * Returns the variables that the unit of a host passes to weave, which decide what may be shown of its files.
  * For `--mtu $MTU $PEERS`, `names` has both variables, `holders` has PEERS, and `values` has MTU.

@@ -1,8 +1,8 @@
 import { commandLines, consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { keepDataCommand } from '../../../host/containers.ts';
-import { knownValue } from '../../../host/facts/known.ts';
-import { hasDataVolume } from '../../../host/host-facts.ts';
+import { hasDataVolume, isContainerRunning } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { routerName } from '../../../host/startup/startup.ts';
 import { countOwnedAddresses, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { hostState } from '../../saved-state.ts';
@@ -96,8 +96,8 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
         msg`${hostRef(id)} has no weave data (weavedb). Whether it owns addresses is not known.`,
       );
     if (owned === 0) return null;
-    const router = knownValue(facts.containers)?.dockerFaults?.routerWithoutData;
-    if (router !== undefined)
+    const router = routerName(facts);
+    if (isContainerRunning(facts))
       return msg`The container ${router}db is gone on ${hostRef(id)}, so weave would start without its data and hand out used addresses again. It still has the data now. To keep it, run there before weave stops:${commandLines([keepDataCommand(router)])}`;
     const advice = msg`To let it join as a new peer: ${consoleCommand('replace', hostRef(id), hostRef(id))}.`;
     return msg`${hostRef(id)} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. ${advice}`;

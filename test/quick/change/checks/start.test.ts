@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { hasWeaveData } from '../../../../source/change/checks/addresses/addresses-at-restart.ts';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { launchesLikeSource } from '../../../../source/change/checks/config/unit-files.ts';
 import { runChecks } from '../../../../source/change/checks/run-checks.ts';
@@ -225,6 +226,15 @@ it.each<[string, Partial<StartFacts>, string]>([
 ])('names the command that brings a missing %s', (_, given, command) =>
   expect(said(restart, 'images', { h2: start(given) })).toContain(command),
 );
+
+it.each([
+  ['runs', {}, 'docker create --name weavedb --label weavevolumes'],
+  ['is stopped', failed, 'weave-console replace'],
+])('advises a command that works if a prune has deleted weavedb, and weave %s', (_, state, command) => {
+  const h2 = { ...state, leftovers: known({ container: true, volume: false }) };
+  const context = worldAt('18-golden-add/0-before')({ hosts: { h2 } });
+  expect(textOf(hasWeaveData(host('h2'), five.map(host)).run(context).because)).toContain(command);
+});
 
 it.each([
   ['a restart of all', all],
