@@ -365,6 +365,26 @@ it.each([
     'dora comes to summary',
   ],
   [
+    'a downtime does not count from a drain that has failed',
+    'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains all 15s; 1s break-before-stop h2 200s; 100s restart anna h2',
+    'the record has 3 s for kv-2',
+  ],
+  [
+    'a power cut in a drain and the later restart are two downtimes',
+    'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains all 45s; 100s restart anna h2; seen:drain#1+8s reboot h2 40s',
+    'the record has 52 s for kv-2',
+  ],
+  [
+    'the downtime in a reboot of another host counts from its last answer',
+    'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains h2 120s; 100s restart anna h2; ran:unit-stop#1 hang-start kv h2 110s; ran:unit-stop#1+80s reboot h3 25s',
+    'the record has 30 s for kv-3',
+  ],
+  [
+    'the downtime of a replica that hangs on another host counts from its first failed check',
+    'seed 1 peers 3 spares 0 services; 0s service kv:check all; 100s restart anna h2; ran:unit-stop#1 hang-replica kv h2 100s; ran:unit-stop#1+60s hang-replica kv h3 20s',
+    'the record has 20 s for kv-3',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

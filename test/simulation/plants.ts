@@ -146,6 +146,12 @@ export const plants = {
     right: "mark === 'waived' ||",
     wrong: "state === 'failed' ||",
   },
+  // A downtime counts from the first attempt of a drain.
+  'downtime-from-first-attempt': {
+    file: 'source/change/applications/downtimes.ts',
+    right: 'Math.max(baseline.stoppedAt, retriedAt)',
+    wrong: 'baseline.stoppedAt',
+  },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
     file: 'source/change/engine/waiting.ts',

@@ -8,6 +8,7 @@ import { blinding, happen } from './happen.ts';
 import { watchApplications } from './invariants/applications.ts';
 import { commandJudge, type Turn } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
+import { watchDowntimes } from './invariants/downtimes.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
 import { watchHooks } from './invariants/hooks.ts';
@@ -68,10 +69,12 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const outages = watchOutages(log);
   const applications = watchApplications(history, log);
   const workloads = new Workloads(world);
+  const downtimes = watchDowntimes(workloads, log);
   const services = watchServices(schedule, { hosts, workloads, history }, log);
   const invariants = [
     services.follow,
     applications.follow,
+    downtimes.follow,
     outages.follow,
     hooks.follow,
     secrets.follow,
@@ -120,7 +123,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
 
   const onEntry = (person: Person, entry: JournalEntry): void => {
     secrets.logged(entry);
-    for (const judge of [traffic.judge, applications.judge, hooks.judge, judgeResult])
+    for (const judge of [traffic.judge, downtimes.judge, applications.judge, hooks.judge, judgeResult])
       if (person.turn) judge(person.turn.change, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
@@ -178,7 +181,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         },
         begins: (name) => {
           if (!STOPS.test(name)) return;
-          for (const judge of [services, hooks]) judge.stops(turn, host);
+          for (const judge of [services, downtimes, hooks]) judge.stops(turn, host);
           if (name !== 'weave-reset' && !mayStayStopped) outages.stops(turn, host);
         },
         ranInJob: (at, ended) => {

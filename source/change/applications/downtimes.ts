@@ -7,20 +7,24 @@ import type { LoggedDowntime } from '../../journal/outage.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { distinctNames, type Summary } from '../row.ts';
-import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
+import { defineState, listField, numberField, type SavedState, saveEach } from '../saved-state.ts';
 import type { Baseline } from './baseline.ts';
-import { isContainer, savedBaseline } from './baseline.ts';
+import { isContainer, saveBaseline, savedBaseline } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
-import type { Uptime } from './health.ts';
-import { type Workload, workloadOn } from './workload.ts';
+import { type Evidence, type FailureTime, failureTime } from './failure-time.ts';
+import { STEADY_TIME, type Uptime } from './health.ts';
+import { workloadOn } from './workload.ts';
 
-// Measures how long each application was away: from the stop of weave until it ran, or was healthy, again.
+// Measures how long each application was away: from its drain or the stop of weave until it ran, or was healthy, again.
 
 export const downtimeState = defineState({
   /** Lines of `NAME SINCE SECONDS`, and then `within` for an upper bound. SECONDS is `-` until it is seen back. */
   lines: listField('downtimes'),
   /** When applications that were deployed since the last stop joined the baseline. Their start ends no downtime. */
   joinedAt: numberField('joined-at'),
+  /** When a drain or a stop was tried again, after an attempt that had left the host serving. */
+  retriedAt: numberField('retried-at'),
+  lastAnswerAt: numberField('last-answer-at'),
 });
 
 type Downtime = Omit<LoggedDowntime, 'host'> & { readonly since: number };
@@ -40,21 +44,13 @@ const formatDowntime = ({ name, since, seconds, isUpperBound }: Downtime): strin
   `${name} ${since} ${seconds ?? '-'}${isUpperBound ? ' within' : ''}`;
 
 /** What the downtimes of a host are measured against. */
-type Scene = {
-  readonly baseline: Baseline;
-  readonly workload: Workload;
-  readonly weaveStartedAt: number;
-  readonly joinedAt: number;
-};
+type Scene = Evidence & { readonly baseline: Baseline; readonly joinedAt: number };
 
-/** On a host whose weave kept running, an application that has ended was away only from then on. */
-function awaySince({ application, current }: Comparison, { baseline, workload }: Scene): number {
-  if (baseline.stop !== 'elsewhere') return baseline.stoppedAt;
-  const endedAt = isContainer(application)
-    ? (workload.exits.get(application.id) ?? current?.exit)?.at
-    : workload.units?.get(application.name)?.inactiveAt;
-  return Math.max(baseline.stoppedAt, endedAt ?? 0);
-}
+/** On a host whose weave kept running, an application was away only from its own failure on. */
+const awaySince = (one: Comparison, scene: Scene): FailureTime =>
+  scene.baseline.stop === 'elsewhere'
+    ? failureTime(one, scene.baseline.stoppedAt, scene)
+    : { since: scene.baseline.stoppedAt };
 
 /** A container that came up before weave did had no network until then, or until it was attached by hand. */
 function servingSince(
@@ -80,6 +76,8 @@ function isMeasured({ application, current, verdict, isNewcomer }: Comparison, {
   );
 }
 
+const isDown = ({ verdict }: Comparison): boolean => ['failed', 'recovering', 'lost'].includes(verdict.state);
+
 /** Returns the downtime of an application after this comparison, given the one that was `open`; null if it has none. */
 function measure(one: Comparison, open: Downtime | undefined, scene: Scene): Downtime | null {
   const {
@@ -87,43 +85,94 @@ function measure(one: Comparison, open: Downtime | undefined, scene: Scene): Dow
     verdict,
   } = one;
   if (!isMeasured(one, scene)) return null;
-  const since = open?.since ?? awaySince(one, scene);
-  if (['failed', 'recovering', 'lost'].includes(verdict.state)) return { name, since, seconds: null };
+  const start = open ?? awaySince(one, scene);
+  const { since } = start;
+  if (isDown(one)) return { name, since, seconds: null, isUpperBound: start.isUpperBound };
   const uptime = 'uptime' in verdict ? verdict.uptime : undefined;
   if (uptime === undefined) return open ?? null;
   // On another host, health checks that Docker has forgotten are no sign of an outage.
   const isSign =
     uptime.since > scene.joinedAt && (scene.baseline.stop !== 'elsewhere' || !uptime.isUpperBound);
   if (uptime.since <= since || !(open || isSign)) return null;
-  const { since: end, isUpperBound } = servingSince(one, uptime, scene);
-  return { name, since, seconds: Math.ceil((end - since) / 1000), isUpperBound };
+  const end = servingSince(one, uptime, scene);
+  const isUpperBound = start.isUpperBound || end.isUpperBound;
+  return { name, since, seconds: Math.ceil((end.since - since) / 1000), isUpperBound };
 }
 
 function withVerdict(all: readonly Downtime[], one: Comparison, scene: Scene): readonly Downtime[] {
-  const own = all.find(
-    ({ name, since, seconds }) =>
-      name === one.application.name && (seconds === null || since >= scene.baseline.stoppedAt),
-  );
-  if (own === undefined) return [...all, ...[measure(one, undefined, scene) ?? []].flat()];
-  const next = measure(one, own, scene);
-  // A relapse opens a downtime again.
-  const isFinal = own.seconds !== null && next?.seconds !== null;
-  return isFinal ? all : all.flatMap((other) => (other === own ? (next ?? []) : other));
+  const { name } = one.application;
+  const last = all.findLast((downtime) => downtime.name === name);
+  const replaceLast = (next: Downtime | null) =>
+    all.flatMap((other) => (other === last ? (next ?? []) : other));
+  if (last?.seconds === null) return replaceLast(measure(one, last, scene));
+  if (last === undefined || last.since < scene.baseline.stoppedAt)
+    return [...all, ...[measure(one, undefined, scene) ?? []].flat()];
+  if (!isDown(one) || !isMeasured(one, scene)) return all;
+  const endedAt = last.since + last.seconds * 1000;
+  const failure = failureTime(one, endedAt, scene);
+  // A relapse opens a downtime again. The time in which the application has really served is no part of one.
+  const isRelapse = (failure.isUpperBound ? scene.workload.now : failure.since) - endedAt <= STEADY_TIME;
+  return isRelapse ? replaceLast({ ...last, seconds: null }) : [...all, { name, ...failure, seconds: null }];
 }
+
+/** Two readings may disagree by so much about a host's clock. */
+const CLOCK_TOLERANCE = 3_000;
+
+const weaveStartTime = (context: CheckContext, id: HostAddress): number =>
+  Date.parse(lookUpHost(context, id).container?.startedAt ?? '');
 
 /** Returns, as saved state, the downtimes of a host as it is now. */
 export function saveDowntimes(context: CheckContext, id: HostAddress, baseline: Baseline): SavedState {
+  const { joinedAt = 0, retriedAt = 0, lastAnswerAt = 0 } = downtimeState.read(context.saved, id);
+  const weaveStartedAt = weaveStartTime(context, id);
+  const stoppedAt = Math.max(baseline.stoppedAt, retriedAt);
+  // A stop that was called off has cut nothing off.
+  const stop = weaveStartedAt < stoppedAt - CLOCK_TOLERANCE ? 'elsewhere' : baseline.stop;
   const scene = {
-    baseline,
+    baseline: { ...baseline, stop, stoppedAt },
     workload: workloadOn(context, id),
-    weaveStartedAt: Date.parse(lookUpHost(context, id).container?.startedAt ?? ''),
-    joinedAt: downtimeState.read(context.saved, id).joinedAt ?? 0,
+    weaveStartedAt,
+    lastAnswerAt,
+    joinedAt,
   };
   const before = savedDowntimes(context.saved, id);
   const after = compareOn(context, id).reduce((all, one) => withVerdict(all, one, scene), before);
   return before.length + after.length === 0
     ? {}
     : downtimeState.write({ lines: after.map(formatDowntime) }, id);
+}
+
+/**
+ * Ends the downtimes of an attempt after which the host has served again, such as a drain that failed. Those of the
+ * next attempt count from `now`. The baseline itself keeps its time, by which the losses of both are judged.
+ */
+export function restartDowntimes(
+  context: CheckContext,
+  id: HostAddress,
+  earlier: Baseline,
+  now: number,
+): SavedState {
+  const baseline = { ...earlier, backAt: Math.max(earlier.stoppedAt, weaveStartTime(context, id) || 0) };
+  const asIfOver = { ...context, saved: { ...context.saved, ...saveBaseline(baseline, id) } };
+  return { ...saveDowntimes(asIfOver, id, baseline), ...downtimeState.write({ retriedAt: now }, id) };
+}
+
+/** Returns, as saved state, when the hosts with applications last answered whose weave is silent outside of their turn. */
+export function noteLastAnswers(context: CheckContext): SavedState {
+  const { saved, view, wall, now } = context;
+  const silent = view.peers.filter(({ host }) => host.poll?.kind === 'silent');
+  return saveEach(
+    silent.map(({ id }) => id),
+    (id) => {
+      const { lastReport, lastReading } = lookUpHost(context, id).state ?? {};
+      const baseline = savedBaseline(saved, id);
+      if (!lastReport || wall === undefined || baseline?.stop !== 'elsewhere') return {};
+      const lastAnswerAt = Math.round(wall - (now - lastReport.at) + (lastReading?.skew ?? 0));
+      const noted = downtimeState.read(saved, id).lastAnswerAt ?? 0;
+      const isNew = baseline.applications.length > 0 && lastAnswerAt - noted > CLOCK_TOLERANCE;
+      return isNew ? downtimeState.write({ lastAnswerAt }, id) : {};
+    },
+  );
 }
 
 /** Returns the downtimes on these hosts for the log. */

@@ -2,8 +2,10 @@ import type { Millis } from '../../base/time.ts';
 import { isBatchJob } from '../../host/applications/dependents.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { hostTime, whyUnlisted } from '../checks/running.ts';
 import { saveDecision } from '../decisions.ts';
+import { awaitsStop } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';
 import { saveAddressChanges } from './addresses.ts';
 import {
@@ -17,7 +19,7 @@ import {
   savedBaseline,
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
-import { downtimeState, saveDowntimes } from './downtimes.ts';
+import { downtimeState, restartDowntimes, saveDowntimes } from './downtimes.ts';
 import { saveEnded } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
@@ -168,7 +170,13 @@ export function captureBaseline(
     earlier?.backAt === null
       ? { stop: earlier.stop === 'elsewhere' ? stop : earlier.stop, stoppedAt: earlier.stoppedAt }
       : { stop, stoppedAt: now };
-  return { ...settled, ...saveBaseline({ ...turn, backAt: null, applications, isPartial }, id) };
+  const isInService = !isWeaveStopped(context, id) && !awaitsStop(context, id, change.id);
+  const isRetry = earlier?.backAt === null && isInService;
+  return {
+    ...settled,
+    ...(isRetry && restartDowntimes(context, id, earlier, now)),
+    ...saveBaseline({ ...turn, backAt: null, applications, isPartial }, id),
+  };
 }
 
 /** At a step that follows a start of weave. */

@@ -1,3 +1,4 @@
+import { noteLastAnswers } from '../applications/downtimes.ts';
 import { adoptHostLists } from '../applications/host-lists.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { type AwaitedApplication, type CheckRecord, isBlocking, partsOfResult } from '../checks/result.ts';
@@ -36,7 +37,8 @@ function withSaved(run: Run, more: SavedState): Run {
 
 /** Returns the run with the lists that its hosts have kept for it, and with what its current step observes. */
 export function withObservations(before: Run, context: CheckContext): Run {
-  const run = withSaved(before, adoptHostLists({ ...context, saved: before.saved }, before.id));
+  const current = { ...context, saved: before.saved };
+  const run = withSaved(before, { ...adoptHostLists(current, before.id), ...noteLastAnswers(current) });
   const phase = run.phases[run.at];
   if (phase?.phase !== 'checking' && phase?.phase !== 'blocked' && phase?.phase !== 'ready') return run;
   return withSaved(run, currentStep(run)?.observe?.({ ...context, saved: run.saved }, phase.since) ?? {});

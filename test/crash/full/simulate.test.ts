@@ -32,6 +32,7 @@ const searches: Record<
     | 'no-time-to-start'
     | 'quiet-debt'
     | 'pause-ignored'
+    | 'downtime-from-first-attempt'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -117,6 +118,15 @@ it('notices the planted fault no-time-to-start', async () => {
   const schedule = `seed 3 peers 3 spares 0 services; ${events}`;
   expect((await simulate('--plant=no-time-to-start', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of no-needless-question: ',
+  );
+});
+
+it('notices the planted fault downtime-from-first-attempt', async () => {
+  const events =
+    '0s service kv:unit all; 0s drains all 15s; 1s break-before-stop h2 200s; 100s restart anna h2';
+  const schedule = `seed 1 peers 3 spares 0 services; ${events}`;
+  expect((await simulate('--plant=downtime-from-first-attempt', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of true-downtime: ',
   );
 });
 

@@ -112,6 +112,7 @@ export const generateServices = (seed: number): Schedule => {
       ),
       ...Array.from({ length: isCalm ? 0 : pick(0, 1, 1, 2, 3) }, incident),
       ...some(hasHooks ? 0.35 : 0.15, ...handOver),
+      ...some(isCalm ? 0 : 0.1, `${hasHooks ? inDrain() : `${stop}+20s`} reboot ${peer()} ${pick(25, 60)}s`),
     ].join(';'),
   );
 };
