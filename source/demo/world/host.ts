@@ -240,6 +240,8 @@ export type Weaver = {
   staysDown?: boolean;
   /** SIGSTOP: accepts connections but never answers. */
   hung: boolean;
+  /** Set once `weave reset` has asked it to hand its addresses over. It allocates none from then on. */
+  isShuttingDown?: boolean;
   exitCode: number;
   /** The peers that it was told to dial: at launch, plus `weave connect`, minus `weave forget`. */
   direct: string[];

@@ -206,6 +206,7 @@ const finishElection = (world: Network, weaver: Weaver, election: Election): voi
  * Null if there is none.
  */
 export const allocate = (world: Network, weaver: Weaver): string | null => {
+  if (weaver.isShuttingDown) return null;
   if (countAddressesInRing(weaver.ring, weaver.name) === 0 && !askForSpace(world, weaver)) return null;
   for (const { owner, start, size } of tokensWithSize(weaver.ring)) {
     if (owner !== weaver.name) continue;
@@ -269,6 +270,7 @@ export const takeOverAddresses = (world: Network, weaver: Weaver, nameOrNickname
  * to any connected peer. Returns false if there is no such peer, or if packets don't reach it.
  */
 export const handOverAddresses = (world: Network, weaver: Weaver): boolean => {
+  weaver.isShuttingDown = true;
   const neighbours = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
   const { ring } = weaver;
   const connectedOwners = ring.tokens.flatMap(({ owner }) => neighbours.filter(({ name }) => name === owner));
