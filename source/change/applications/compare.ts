@@ -19,7 +19,13 @@ import {
   unitFault,
   type Verdict,
 } from './health.ts';
-import { hasEndedLikeItsKind, hasPassedCheck, isReplica, listApplications } from './list.ts';
+import {
+  hasEndedLikeItsKind,
+  hasKindThatFinishes,
+  hasPassedCheck,
+  isReplica,
+  listApplications,
+} from './list.ts';
 import { type HostPair, matchContainers, type Successor } from './successors.ts';
 import {
   hasHealthCheck,
@@ -133,18 +139,30 @@ const provesToBeJob = (before: ListedContainer, left: SeenContainer, host: HostP
   !wasCutOff(before, host) &&
   hasEndedLikeItsKind(host.workload, left);
 
+/** A reboot ends containers with exit code 0, too, and so may the loss of weave. */
+function mayBeOurDoing(
+  { hasCheck }: ListedContainer,
+  left: SeenContainer,
+  endedAt: number,
+  host: HostPair,
+): boolean {
+  const { stop, stoppedAt, backAt } = host.baseline;
+  if (!hasCheck && stop !== 'open') return false;
+  if (backAt === null) return true;
+  const steadyAt = backAt + STEADY_TIME;
+  return endedAt < steadyAt && !hasKindThatFinishes(host.workload, left, stoppedAt, steadyAt);
+}
+
 /** Whether a container that no longer runs has done its work, or never depended on weave. */
 function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
   const { role, hasCheck } = before;
   if (role === 'job') return true;
   if (isBystander(before)) return !hasCrashedAtRestart(left, host) && !wasEndedByWork(before, left, host);
   if (role === 'service' || isOwed(before) || (left && hasPassedCheck(left))) return false;
-  const { stop, backAt } = host.baseline;
+  const { stop } = host.baseline;
   const { code = 0, at = 0 } = left?.exit ?? host.workload.exits.get(before.id) ?? {};
   if (left === undefined || stop === 'elsewhere') return !hasCheck || code === 0;
-  // A reboot ends containers with exit code 0, too, and so may the loss of weave.
-  const mayBeOurDoing = (hasCheck || stop === 'open') && (backAt === null || at < backAt + STEADY_TIME);
-  return code === 0 && !mayBeOurDoing;
+  return code === 0 && !mayBeOurDoing(before, left, at, host);
 }
 
 const isAtWork = (unit: RelatedUnit, now: number): boolean =>

@@ -105,7 +105,8 @@ function withVerdict(all: readonly Downtime[], one: Comparison, scene: Scene): r
   const replaceLast = (next: Downtime | null) =>
     all.flatMap((other) => (other === last ? (next ?? []) : other));
   if (last?.seconds === null) return replaceLast(measure(one, last, scene));
-  if (last === undefined || last.since < scene.baseline.stoppedAt)
+  // The seconds are rounded up.
+  if (last === undefined || last.since + Math.max(0, last.seconds - 1) * 1000 < scene.baseline.stoppedAt)
     return [...all, ...[measure(one, undefined, scene) ?? []].flat()];
   if (!isDown(one) || !isMeasured(one, scene)) return all;
   const endedAt = last.since + last.seconds * 1000;

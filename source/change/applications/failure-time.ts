@@ -32,14 +32,16 @@ function firstFailedCheck({ checks }: ContainerState): number | undefined {
 export function failureTime(one: Comparison, wellAt: number, evidence: Evidence): FailureTime {
   const { workload, weaveStartedAt, lastAnswerAt } = evidence;
   const endedAt = exitTime(one, workload);
-  const wentDownWithHost = lastAnswerAt < weaveStartedAt && (endedAt ?? 0) <= weaveStartedAt;
-  // After a power cut, Docker dates the exit to its own start, and a restart policy soon erases its exit code.
-  const mayBeLate = wentDownWithHost && wellAt < weaveStartedAt && isContainer(one.application);
-  const failedCheckAt = one.current && firstFailedCheck(one.current);
-  const traces = [
-    wentDownWithHost && lastAnswerAt,
-    ...(mayBeLate && lastAnswerAt < wellAt ? [] : [endedAt, failedCheckAt]),
-  ];
+  // After a power cut, Docker dates the exit to its own start, which comes before that of weave.
+  const mayHaveRebooted = wellAt < weaveStartedAt && (endedAt ?? 0) <= weaveStartedAt;
+  if (mayHaveRebooted) {
+    const sawHostGo = wellAt <= lastAnswerAt && lastAnswerAt < weaveStartedAt;
+    const endedEarlier = sawHostGo && endedAt !== undefined && wellAt <= endedAt && endedAt < lastAnswerAt;
+    return endedEarlier
+      ? { since: endedAt }
+      : { since: sawHostGo ? lastAnswerAt : wellAt, isUpperBound: true };
+  }
+  const traces = [endedAt, one.current && firstFailedCheck(one.current)];
   const times = traces.flatMap((time) => (time && time >= wellAt ? time : []));
   return times.length > 0 ? { since: Math.min(...times) } : { since: wellAt, isUpperBound: true };
 }

@@ -21,21 +21,29 @@ export const LONG_RUN = 300_000;
 /** Names that Docker has made up say nothing, and so are all alike. */
 const familyOf = (name: string): string => (/^[a-z]+_[a-z]+\d?$/.test(name) ? '' : nameStem(name));
 
-/** Counts the other containers of the same image and a similar name that have finished with 0 after `since`. */
-function countFinishedRuns({ containers = [], exits }: Workload, own: SeenContainer, since: number): number {
+/** Returns when the containers of the same image and a similar name have finished with 0. */
+function finishedRuns({ containers = [], exits }: Workload, own: SeenContainer): readonly number[] {
   const stopped = containers
     .filter(({ status }) => status === 'exited')
     .map(({ id, exit, name, image }) => [id, { ...exit, name, image }] as const);
   const isRestarted = (id: string) => containers.some((one) => one.id === id && one.status !== 'exited');
-  return [...new Map([...exits, ...stopped])].filter(
-    ([id, { code, at, name, image }]) =>
-      code === 0 &&
-      at > since &&
-      image === own.image &&
-      familyOf(name) === familyOf(own.name) &&
-      !isRestarted(id),
-  ).length;
+  return [...new Map([...exits, ...stopped])].flatMap(([id, { code, at, name, image }]) =>
+    code === 0 && image === own.image && familyOf(name) === familyOf(own.name) && !isRestarted(id) ? at : [],
+  );
 }
+
+const countFinishedRuns = (workload: Workload, own: SeenContainer, since: number): number =>
+  finishedRuns(workload, own).filter((at) => at > since).length;
+
+/** Whether two containers of its kind have lately finished outside of the time in which a stop of weave may have ended them. */
+export const hasKindThatFinishes = (
+  workload: Workload,
+  own: SeenContainer,
+  from: number,
+  until: number,
+): boolean =>
+  finishedRuns(workload, own).filter((at) => at > workload.now - LONG_RUN && (at < from || at >= until))
+    .length > 1;
 
 /** Returns the unit that keeps a container running. One that starts container after container is a scheduler. */
 function keeperOf(workload: Workload, container: SeenContainer): RelatedUnit | undefined {
@@ -115,6 +123,16 @@ function listContainer(workload: Workload, container: SeenContainer): ListedCont
     aliases,
   };
 }
+
+/** Returns the replicas that have yet to start for the first time. One may do so just before a reboot ends it. */
+export const listStartingReplicas = (
+  workload: Workload,
+  all: readonly Workload[],
+): readonly ListedContainer[] =>
+  (workload.containers ?? [])
+    .filter(({ createdAt }) => createdAt !== undefined && workload.now - createdAt < LONG_RUN)
+    .map((container) => listContainer(workload, container))
+    .filter((one) => isReplica(one, workload, all));
 
 function listUnit(unit: RelatedUnit, now: number): Application | readonly [] {
   const isBroken = unitFault(unit, now) !== null;

@@ -24,7 +24,7 @@ import { saveEnded } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
 import { isListOnHost } from './host-lists.ts';
-import { listApplications } from './list.ts';
+import { listApplications, listStartingReplicas } from './list.ts';
 import { owedUnits, type StoppingChange } from './stopped-units.ts';
 import { WHOLE_LIST } from './wait.ts';
 import { workloadOn } from './workload.ts';
@@ -138,6 +138,22 @@ const findTraceless = (context: CheckContext, id: HostAddress): readonly Applica
     return isGone || state === 'lost' ? { ...application, role: 'service' } : [];
   });
 
+const listOwedUnits = (
+  context: CheckContext,
+  id: HostAddress,
+  change: StoppingChange,
+): readonly Application[] =>
+  owedUnits(context, id, change)
+    .filter((unit) => !isBatchJob(unit))
+    .map(({ name }) => ({ kind: 'unit', name, mark: 'owed', role: 'service' }));
+
+function listAtStop(context: CheckContext, id: HostAddress, stop: Baseline['stop']): readonly Application[] {
+  const workload = workloadOn(context, id);
+  if (stop !== 'open') return listApplications(workload);
+  const all = [...context.readings.keys()].map((host) => workloadOn(context, host));
+  return [...listApplications(workload), ...listStartingReplicas(workload, all)];
+}
+
 /**
  * At a stop of weave. A retry keeps the list of the first attempt, whose losses a new list would hide. So does a
  * first stop that has not asked about this host.
@@ -155,13 +171,10 @@ export function captureBaseline(
   const isOwn = stop !== 'elsewhere';
   const settled = settleBaseline(context, id);
   const earlier = savedBaseline({ ...context.saved, ...settled }, id);
-  const owed = (isOwn ? owedUnits(context, id, change) : [])
-    .filter((unit) => !isBatchJob(unit))
-    .map(({ name }): Application => ({ kind: 'unit', name, mark: 'owed', role: 'service' }));
   const unasked = hasAsked ? [] : findTraceless(context, id);
-  const applications = [unasked, earlier?.applications ?? [], listApplications(workload)].reduce(
+  const applications = [unasked, earlier?.applications ?? [], listAtStop(context, id, stop)].reduce(
     mergeApplications,
-    owed,
+    isOwn ? listOwedUnits(context, id, change) : [],
   );
   const isPartial =
     earlier?.isPartial || (isOwn && !workload.containers && whyUnlisted(context, id) !== null);
