@@ -63,15 +63,23 @@ export const openConsole = ({
   interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000,
 }: ConsoleParts) => {
   const clock = new Process(world, random);
-  const links = new Map(routes.map((route) => [route, new Ssh(route, clock, tapOf(route.host))]));
+  const links = new Map<string, Ssh>();
   const reachableAt = (host: Host) =>
-    usesLogins ? [host.calledBy('login')] : [host.address, host.calledBy('name')];
+    usesLogins ? [host.calledBy('login')] : [host.address, host.machine.host.address, host.calledBy('name')];
   /** The SSH host of each host that was polled. It stays when a resume renames the host. */
   const logins = new Map<string, string>();
   const routeTo = (address: string) =>
     routes.find(({ host }) => reachableAt(host).includes(logins.get(address) ?? address));
   const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
-  const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
+  const ssh = (address: string): Ssh => {
+    const [route, login] = [routeTo(address), logins.get(address) ?? address];
+    if (route === undefined) return nowhere;
+    const { host } = route;
+    const leadsToHost = () => login !== host.address || login === host.machine.host.address;
+    const link = links.get(login) ?? new Ssh(route, clock, tapOf(host), leadsToHost);
+    links.set(login, link);
+    return link;
+  };
   const configOf = (address: string) =>
     inventoryPeer({ address, host: loginOf(address), ...settingsOf?.(address) });
   const hosts = configured.map(configOf);

@@ -12,6 +12,7 @@ export type DriveParts = SeatParts & {
   readonly patience: number;
   /** Whether they skip an optional step that is stuck, and go on without a host. */
   readonly skips: boolean;
+  readonly alwaysReboots: boolean;
   readonly isDrained: (address: string) => boolean;
   readonly reboot: (address: string) => void;
 };

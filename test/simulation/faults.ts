@@ -6,6 +6,7 @@ import { allocate } from '../../source/demo/world/ipam.ts';
 import { setUpPath } from '../../source/demo/world/path.ts';
 import { applicationFaults } from './applications/faults.ts';
 import { hookFaults } from './hooks/faults.ts';
+import { returnFaults } from './returns/faults.ts';
 import { rewrite } from './world/files.ts';
 import type { Host } from './world/host.ts';
 
@@ -58,6 +59,7 @@ export const isLost = ({ isDead, isReinstalled, machine, managedFile, environmen
 export const hostFaults = {
   ...applicationFaults,
   ...hookFaults,
+  ...returnFaults,
   reboot,
   die: (host) => {
     host.isDead = true;

@@ -4,6 +4,7 @@ import { generateBadDay } from './bad-day/generate.ts';
 import { generateLife } from './colleague/generate.ts';
 import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
+import { generateReturns } from './returns/generate.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
 import { type Player, type RunResult, search } from './search.ts';
 import { generateServices } from './services/generate.ts';
@@ -21,7 +22,7 @@ const scheduleIn = (text: string): Schedule => {
   }
 };
 
-const { runs, seed, workers, plant, schedule, badDays, colleague, services } = new Command(
+const { runs, seed, workers, plant, schedule, badDays, colleague, services, returns } = new Command(
   'npm run simulate --',
 )
   .description('Runs randomised fault-injection tests in simulated time. See docs/development/simulation.md.')
@@ -36,6 +37,13 @@ const { runs, seed, workers, plant, schedule, badDays, colleague, services } = n
     new Option('--services', 'draw changes under services that fail or are deployed').conflicts([
       'badDays',
       'colleague',
+    ]),
+  )
+  .addOption(
+    new Option('--returns', 'draw reboots from which a host returns changed').conflicts([
+      'badDays',
+      'colleague',
+      'services',
     ]),
   )
   .addOption(new Option('--plant <name>', 'plant a fault in the product').choices(Object.keys(plants)))
@@ -55,6 +63,7 @@ const { runs, seed, workers, plant, schedule, badDays, colleague, services } = n
     badDays?: true;
     colleague?: true;
     services?: true;
+    returns?: true;
   }>();
 
 const verdict = ({ violation }: RunResult): string =>
@@ -74,7 +83,10 @@ const simulate = async (players: readonly Player[]): Promise<readonly [code: num
     seed,
     runs,
     players,
-    (services && generateServices) ?? (colleague && generateLife) ?? (badDays && generateBadDay),
+    (returns && generateReturns) ??
+      (services && generateServices) ??
+      (colleague && generateLife) ??
+      (badDays && generateBadDay),
   );
   if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
   const lines = scheduleLines(failure.schedule);

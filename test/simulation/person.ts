@@ -35,6 +35,8 @@ export type Site = Cluster & {
   readonly hasColleague: boolean;
   /** Whether the run has the trait `services`. */
   readonly hasServices: boolean;
+  /** Whether the run has the trait `returns`. */
+  readonly hasReturns: boolean;
   /** Returns when the last fault so far is over. */
   readonly calmAt: () => number;
   /** Whether the run began with two clusters. */
@@ -72,6 +74,10 @@ export class Person {
     this.#site = site;
     this.#style = site.naming.configStyles.get(name) ?? 'address';
     this.#random = random;
+  }
+
+  get change(): ActiveChange | null {
+    return this.#change;
   }
 
   /** Returns what this person's config calls the host that has or had this address. */
@@ -195,6 +201,7 @@ export class Person {
       log,
       patience: isStrict ? 90_000 : this.patience,
       skips: !isStrict,
+      alwaysReboots: this.#site.hasReturns,
       addressOf: (word) => addressOf(hosts, word),
       isDrained: (address) => isDrained(hostAt(address)),
       reboot: (address) => reboot(hostAt(address), 11_000),

@@ -152,6 +152,20 @@ export const plants = {
     right: 'Math.max(baseline.stoppedAt, retriedAt)',
     wrong: 'baseline.stoppedAt',
   },
+  // Every wait says that no action is needed.
+  'always-calm': {
+    file: 'source/change/describe/wait.ts',
+    right: '!needsPerson && elapsed < usualTime',
+    wrong: 'true',
+  },
+  // A wait doesn't ask the findings.
+  'blind-wait': {
+    file: 'source/findings/obstacles.ts',
+    right: '[...logins, ...others]',
+    wrong: '[]',
+  },
+  // A host that still boots counts as one that refuses the login.
+  'hasty-alarm': { file: 'source/findings/obstacles.ts', right: '!mayPass ||', wrong: 'true ||' },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
     file: 'source/change/engine/waiting.ts',

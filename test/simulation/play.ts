@@ -21,6 +21,7 @@ import { watchSecrets } from './invariants/secrets.ts';
 import { watchServices } from './invariants/services.ts';
 import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
+import { watchWaits } from './invariants/waits.ts';
 import { demandWayOut } from './invariants/way-out.ts';
 import { Log } from './log.ts';
 import { Person } from './person.ts';
@@ -71,7 +72,9 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const workloads = new Workloads(world);
   const downtimes = watchDowntimes(workloads, log);
   const services = watchServices(schedule, { hosts, workloads, history }, log);
+  const waits = watchWaits(schedule, cluster, workloads, log);
   const invariants = [
+    waits.follow,
     services.follow,
     applications.follow,
     downtimes.follow,
@@ -123,7 +126,14 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
 
   const onEntry = (person: Person, entry: JournalEntry): void => {
     secrets.logged(entry);
-    for (const judge of [traffic.judge, downtimes.judge, applications.judge, hooks.judge, judgeResult])
+    for (const judge of [
+      traffic.judge,
+      downtimes.judge,
+      applications.judge,
+      hooks.judge,
+      waits.judge,
+      judgeResult,
+    ])
       if (person.turn) judge(person.turn.change, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
@@ -204,6 +214,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     isLiteral: traits.includes('literal'),
     hasColleague: traits.includes('colleague'),
     hasServices: traits.includes('services'),
+    hasReturns: traits.includes('returns'),
     workloads,
     calmAt: () => calmAt,
     wasSplit: traits.includes('apart'),

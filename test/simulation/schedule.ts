@@ -106,6 +106,9 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `hang-replica`, `crash-replica`, `stop-replica`: a replica runs without serving, exits with 1 at each start, or is stopped by hand.
  * - `hang-start`, `hang-stop`: a replica is restarted, and its unit stays `activating` or `deactivating`, or its container `created`.
  * - `hooks`, `drains`: a host gets all three hooks, or a before-stop that takes this long and an after-start.
+ * - `await-service`: the hook after-start of a host waits until its replicas serve.
+ * - `return-moved`, `return-rekeyed`, `never-return`: a host has another address or other host keys after its next reboot, or stays off.
+ * - `return-refusing`, `return-booting`: it then refuses the login until somebody mends that, or only while it boots.
  * - `redeploy`, `roll-out`: a colleague recreates a container, or starts one of another name and deletes the old one when that is well.
  * - `lie-stale`, `lie-garbage`, `lie-done`: a host repeats old answers, truncates them, or reports a command that it didn't run.
  * - `lie-peers`, `lie-unlocked`: a host shows a PEERS that lists only itself, or a free lock.
@@ -126,6 +129,9 @@ const forms = {
     'hang',
     'break-app',
     'drains',
+    'return-rekeyed',
+    'return-refusing',
+    'return-booting',
     'break-ready',
     'break-before-stop',
     'break-after-start',
@@ -142,6 +148,9 @@ const forms = {
     'replicas',
     'stop-app',
     'hooks',
+    'await-service',
+    'return-moved',
+    'never-return',
     'delete-after-start',
     'offline',
     'reinstall',
@@ -178,6 +187,7 @@ export type Event = {
  * - `literal`: operators only follow the screens, and the invariant `way-out` must hold.
  * - `colleague`: with `literal`, each `seen:calm` is a round in the cluster's life, and `true-advice` must hold.
  * - `services`: operators wait for applications, and the run ends with its change.
+ * - `returns`: with `services`, each maintenance has a reboot, and `cause-named` and `no-alarm` must hold.
  * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
 const traits = [
@@ -191,6 +201,7 @@ const traits = [
   'literal',
   'colleague',
   'services',
+  'returns',
 ] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */

@@ -31,6 +31,9 @@ const searches: Record<
     | 'stays-drained'
     | 'no-time-to-start'
     | 'quiet-debt'
+    | 'always-calm'
+    | 'blind-wait'
+    | 'hasty-alarm'
     | 'pause-ignored'
     | 'downtime-from-first-attempt'
   >,
@@ -100,6 +103,18 @@ it.each([
   const schedule = `seed 1 peers 3; 0s hooks all; ${events}`;
   expect((await simulate(`--plant=${plant}`, '--schedule', schedule)).stdout).toContain(
     'VIOLATION of hook-owed: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it.each([
+  ['always-calm', 'true-wait', 'never-return h2'],
+  ['blind-wait', 'cause-named', 'return-rekeyed h2 100s'],
+  ['hasty-alarm', 'no-alarm', 'return-booting h2 25s'],
+])('notices the planted fault %s', async (plant, invariant, event) => {
+  const schedule = `seed 1 peers 3 services returns; 20s maintain anna h2; 1s ${event}`;
+  expect((await simulate(`--plant=${plant}`, '--schedule', schedule)).stdout).toContain(
+    `VIOLATION of ${invariant}: `,
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

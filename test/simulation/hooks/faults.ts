@@ -28,6 +28,7 @@ export const hookFaults = {
     installHook(machine, 'before-stop', `sleep ${lasts / 1000}`);
     installHook(machine, 'after-start');
   },
+  'await-service': ({ machine }: Host) => installHook(machine, 'after-start', 'await service'),
   'break-ready': breaking('ready'),
   'break-before-stop': breaking('before-stop'),
   'break-after-start': breaking('after-start'),

@@ -6,6 +6,7 @@ import type { Log } from '../log.ts';
 import type { Person } from '../person.ts';
 import { hookState, OWED } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
+import { currentRefusal } from '../world/sshd.ts';
 import { activeStateOf } from '../world/units.ts';
 import type { Turn } from './commands.ts';
 import type { Change, History } from './history.ts';
@@ -30,6 +31,9 @@ function attemptsToPay({ machine }: Host) {
 export const isDrained = (host: Host): boolean => attemptsToPay(host) !== null;
 
 const drainsOf = ({ machine }: Host) => hookState(machine).calls.filter(({ name }) => name === 'before-stop');
+
+const takesLogin = ({ machine, address }: Host): boolean =>
+  machine.host.up && machine.host.address === address && !currentRefusal(machine);
 
 const hasUnit = ({ machine }: Host, state: string) =>
   machine.services.some((unit) => activeStateOf(unit) === state);
@@ -101,7 +105,7 @@ export const watchHooks = (
       const { session } = person.console as Console;
       await runUntilCalm();
       const problems = collectFindings(session.snapshot().view).filter(({ severity }) => severity !== 'info');
-      for (const { id, address } of hosts.filter((host) => owes(host) && host.machine.host.up)) {
+      for (const { id, address } of hosts.filter((host) => owes(host) && takesLogin(host))) {
         log.count('findings demanded', 'a drained host');
         if (
           !problems.some(

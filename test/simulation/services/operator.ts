@@ -1,4 +1,5 @@
 import { applicationsInTheWay } from '../../../source/change/describe/waiting.ts';
+import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { maintenanceOf, optionalReason, stopsWeave } from '../../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
@@ -8,6 +9,8 @@ import { takeSeat } from '../seat.ts';
 
 /** A replica that is well has proved that by then, even a slow one with rare checks. */
 const LONGEST_WAIT = 120_000;
+/** How long the operator waits for a host that SSH doesn't reach. */
+const ABSENCE_WAIT = 160_000;
 /** How long the operator looks at an application that the screen calls failed. */
 const FAILURE_WAIT = 20_000;
 /** How long the operator looks at a step that has failed, before each retry. A drain that a cut link has left may still run. */
@@ -34,7 +37,8 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
     const work = maintenanceOf(step);
     if (phase.phase === 'ready' && work) {
       if (worked.has(step.id)) return;
-      if (!work.mustReboot && process.random() < 0.2) return change.send({ kind: 'work-done' });
+      if (!work.mustReboot && !parts.alwaysReboots && process.random() < 0.2)
+        return change.send({ kind: 'work-done' });
       worked.add(step.id);
       rebooted = addressOf(work.host);
       return reboot(rebooted);
@@ -47,6 +51,11 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
         );
       if (stopsWeave(step) && seat.waited() < readingTime) return;
       return seat.confirm(step, phase);
+    }
+    if (hostsInTheWay(run).length > 0 && seat.waited() > ABSENCE_WAIT) {
+      log.count('people', 'gave up on a host');
+      turn.givesUp = true;
+      return change.send({ kind: 'give-up' });
     }
     const hasFailed = phase.phase === 'failed' || phase.phase === 'uncertain';
     const open = currentUnresolvedChecks(run);

@@ -95,6 +95,11 @@ export class Replica {
     return this.host.machine.world.now;
   }
 
+  /** Whether it hangs or crashes until somebody mends it. */
+  get isBroken(): boolean {
+    return this.now < Math.max(this.#hangsUntil, this.#crashesUntil);
+  }
+
   has(trait: ServiceTrait): boolean {
     return this.spec.traits.includes(trait);
   }
@@ -107,8 +112,7 @@ export class Replica {
 
   /** Returns for how long a container has been warmed up. It is negative if that doesn't work. */
   #workedFor({ isConnected, startedAt }: DockerContainer): number {
-    const isBroken = this.now < Math.max(this.#hangsUntil, this.#crashesUntil);
-    if (isBroken || this.unit?.transition || !isConnected || this.host.weaver === null) return -1;
+    if (this.isBroken || this.unit?.transition || !isConnected || this.host.weaver === null) return -1;
     return this.now - Math.max(startedAt, this.#weaveSince) - (this.has('slow') ? WARM_UP : 0);
   }
 

@@ -1,5 +1,6 @@
 import type { World } from '../../../source/demo/world/world.ts';
 import type { Event } from '../schedule.ts';
+import { hookState } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
 import { Jobs } from './jobs.ts';
 import { Replica } from './replica.ts';
@@ -37,6 +38,8 @@ export class Workloads {
   #add<T extends Replica | Jobs>(list: T[], one: T): void {
     if (this.replicas.length + this.#jobs.length === 0) this.#world.after(TICK, () => this.#tick());
     list.push(one);
+    hookState(one.host.machine).serves = () =>
+      this.replicas.every((replica) => replica.host !== one.host || replica.serves());
     const { host } = one.host.machine;
     let { bootId } = host;
     this.#world.onChange(() => {

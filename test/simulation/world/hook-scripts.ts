@@ -9,7 +9,7 @@ import { modeOf } from './files.ts';
 import { linesOf, type Script, sha256 } from './programs.ts';
 import { activeStateOf } from './units.ts';
 
-// Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `echo TEXT` and `exit N`.
+// Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `await`, `echo TEXT` and `exit N`.
 
 export const OWED = `${hostPaths.stateDir}/after-start-owed`;
 export const DRAINED = `${hostPaths.stateDir}/drained`;
@@ -20,6 +20,8 @@ type HookCall = { readonly name: HookName; readonly weaveRuns: boolean; code?: n
 export const hookState = memoize((_: Machine) => ({
   calls: [] as HookCall[],
   lease: (): string | undefined => undefined,
+  /** Whether the machine's application answers. */
+  serves: (): boolean => true,
   /** What follows on the input of the drain that runs. */
   laterInput: undefined as Promise<string> | undefined,
 }));
@@ -52,6 +54,7 @@ async function runHook(machine: Machine, name: HookName): Promise<Result> {
   const call: HookCall = { name, weaveRuns: runningWeaver(host) !== null };
   const { bootId } = host;
   hookState(machine).calls.push(call);
+  while (argumentOf('await') && !hookState(machine).serves()) await machine.sleep(1_000);
   const isInterrupted = seconds !== undefined && (await sleepInHook(machine, name, Number(seconds) * 1000));
   if (!host.up || host.bootId !== bootId) return result(137);
   if (isInterrupted) return result(0, begins + reason('hook-interrupted'));

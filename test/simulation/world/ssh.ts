@@ -14,6 +14,7 @@ import { isWriteRequest, RECORD_WRITE } from '../../support/lock/lock-peer.ts';
 import { Connection, type Route } from './connection.ts';
 import type { Watcher } from './job-script.ts';
 import type { Process } from './process.ts';
+import { currentRefusal } from './sshd.ts';
 
 /** Is told of each command that writes, when it is sent. The result is told what becomes of it. */
 export type Tap = (command: Command) => Watcher & {
@@ -51,9 +52,12 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
   readonly #route: Route;
   readonly #process: Process;
   readonly #tap: Tap;
+  readonly #leadsToHost: () => boolean;
   #silences = 0;
 
-  constructor(route: Route, process: Process, tap: Tap) {
+  /** `leadsToHost`: whether the host still has the address that is dialled. */
+  constructor(route: Route, process: Process, tap: Tap, leadsToHost = () => true) {
+    this.#leadsToHost = leadsToHost;
     this.#route = route;
     this.#process = process;
     this.#tap = tap;
@@ -66,10 +70,13 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
   ): Promise<Outcome> {
     const [route, process] = [this.#route, this.#process];
     if (!process.isAlive) return new Promise(() => {});
-    if (!route.connection?.isOpen) route.connection = route.works ? new Connection(route, process) : null;
-    const { connection } = route;
-    if (connection === null)
-      return process.sleep(LOGIN_FAILS_AFTER).then(() => ({ kind: 'unsent', why: problem('unreachable') }));
+    const isThere = this.#leadsToHost();
+    const refusal = isThere ? currentRefusal(route.host.machine) : undefined;
+    if (isThere && !route.connection?.isOpen)
+      route.connection = route.works && !refusal ? new Connection(route, process) : null;
+    const connection = isThere ? route.connection : null;
+    const why = refusal?.why ?? problem('unreachable');
+    if (connection === null) return process.sleep(LOGIN_FAILS_AFTER).then(() => ({ kind: 'unsent', why }));
     const began = process.now();
     return new Promise((resolve) => {
       const end = (outcome: Outcome) => {

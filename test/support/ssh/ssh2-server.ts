@@ -36,6 +36,8 @@ export type Ssh2ServerOptions = {
   readonly hostKeyTypes?: readonly string[];
   /** Lets in by this password, and no key. */
   readonly password?: string;
+  /** With `password`: it asks for keys, too, and refuses each. */
+  readonly refusesKeys?: true;
   /** Lets in whoever answers these, and no key. */
   readonly questions?: readonly {
     readonly prompt: string;
@@ -101,7 +103,7 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
         if (password !== undefined)
           return login.method === 'password' && login.password === password
             ? login.accept()
-            : login.reject(['password']);
+            : login.reject(options.refusesKeys ? ['publickey', 'password'] : ['password']);
         if (questions !== undefined)
           return login.method === 'keyboard-interactive'
             ? login.prompt(

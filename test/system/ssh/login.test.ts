@@ -133,6 +133,12 @@ describe('with a person, a login', () => {
     ['by password', { password: 'p1' }, ['p1'], ['Password']],
     ['at the second try', { password: 'p1' }, ['p', 'p1'], ['Password', 'That was not accepted. Password']],
     [
+      'by password, after it has named the refused key',
+      { password: 'p1', refusesKeys: true as const },
+      ['p1'],
+      [expect.stringMatching(/^It has refused the key \S+client_key\. Password$/)],
+    ],
+    [
       'by two questions',
       {
         questions: [
