@@ -29,6 +29,10 @@ export const shortImageName = (name: string): string => name.replace(/^docker\.i
 export const DATA_IMAGE = 'weavedb:latest';
 export const isDataImage = (name: string): boolean => name.endsWith(`/${DATA_IMAGE}`);
 
+/** Returns the image `weave` of this version that has the same owner as an image of weavedb. */
+export const routerImageBeside = (dataImage: string, version: string): string =>
+  `${dataImage.slice(0, -DATA_IMAGE.length)}weave:${version}`;
+
 /** Returns the names of the three Docker images of a version of weave. */
 export const imageNames = (owner: string, version: string): readonly string[] =>
   [`weave:${version}`, `weaveexec:${version}`, DATA_IMAGE].map((image) =>

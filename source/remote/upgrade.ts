@@ -1,4 +1,4 @@
-import { hostRef, msg } from '../base/text/message.ts';
+import { hostRef, joinMessages, msg } from '../base/text/message.ts';
 import type { Secret } from '../base/text/secret.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { ScriptPlace } from '../host/upgrade-facts.ts';
@@ -97,12 +97,30 @@ export const pullImages = (peer: HostConfig, images: readonly string[]): Command
     reportsPull: true,
   });
 
-/** Builds the command that loads into Docker the images that `feed` brings from another host. */
-export const loadImages = (peer: HostConfig, feed: Feed, images: readonly string[]): Command<'changes'> =>
-  changes('images-load', scripts.imagesLoad, weaveSetupArguments(peer), IMAGE_TIMEOUT, {
-    does: msg`The console pipes docker save on ${hostRef(feed.from)} into docker load, for ${images.join(' ')}.`,
-    feed,
-  });
+/** Builds the command that loads the images that `feed` brings from another host, and then gives one another name. */
+export function loadImages(
+  peer: HostConfig,
+  feed: Feed | null,
+  images: readonly string[],
+  tag?: { readonly source: string; readonly name: string },
+): Command<'changes'> {
+  const copy =
+    feed &&
+    msg`The console pipes docker save on ${hostRef(feed.from)} into docker load, for ${images.join(' ')}.`;
+  const naming =
+    tag && `No host has ${tag.name}, in which nothing runs. So docker tag gives that name to ${tag.source}.`;
+  const tagArguments = tag ? [tag.source, tag.name, feed ? 'load' : 'only'] : [];
+  return changes(
+    'images-load',
+    scripts.imagesLoad,
+    [...weaveSetupArguments(peer), ...tagArguments],
+    IMAGE_TIMEOUT,
+    {
+      does: joinMessages([copy, naming].flatMap((sentence) => sentence ?? [])),
+      ...(feed && { feed }),
+    },
+  );
+}
 
 /**
  * Builds the command that installs `weave.new` or `weave.old`, if it has this sha256, and keeps the present script

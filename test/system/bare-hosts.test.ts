@@ -55,6 +55,21 @@ it('creates a cluster from a download, if only one host reaches a registry', ful
   for (const name of ['h1', 'h2']) expectInstalled(site, name);
 });
 
+it.each([
+  ['a bare host', []],
+  ['a host that was pruned, too', releaseImages('2.8.1').slice(0, 2)],
+])('adds %s without a registry, although no peer has the image of weavedb', async (_, present) => {
+  const site = await openSite({ peers: 2 });
+  for (const machine of site.demo.testbed.peers) {
+    machine.wasBare = true;
+    machine.images.delete('weaveworks/weavedb:latest');
+  }
+  makeBare(site, 'h3');
+  for (const name of present) site.demo.testbed.machine('h3').images.add(name);
+  expect(await run(openConsole(), add, { expects: ['*'] })).toMatchObject({ how: 'finished' });
+  expectInstalled(site, 'h3');
+});
+
 it('says why no host can pull, and pulls again at r', async () => {
   const site = await inMemory.openSite({ scenario: 'fresh-hosts', peers: 2 });
   for (const name of ['h1', 'h2']) makeBare(site, name);

@@ -1,7 +1,7 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { downloadUrl, type Release } from '../../host/release.ts';
+import { downloadUrl, type Release, routerImageBeside } from '../../host/release.ts';
 import {
   EXIT_HOST_UNCHANGED,
   loadImages,
@@ -22,12 +22,13 @@ import {
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
 import {
-  findImageHolder,
+  findImageCopy,
   findTargetScriptPlace,
   hasRoomForImages,
   type ImageSet,
   imagesMissingOnHost,
   imagesOfTarget,
+  imagesWithoutDonor,
   type TargetRelease,
   targetImagesPresent,
   targetScriptPresent,
@@ -171,9 +172,16 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
     const upgradeFacts = upgradeFactsOf(context, id);
     if (!upgradeFacts) return null;
     // A donor may have lost an image to a prune that the peer still has.
-    const names = imagesMissingOnHost(upgradeFacts, images);
-    const from = findImageHolder(context, reachableFirst(context, donors), upgradeFacts, names);
-    return from ? loadImages(peer, { from: from.address, command: sendImages(from, names) }, names) : null;
+    const missing = imagesMissingOnHost(upgradeFacts, images);
+    const copy = findImageCopy(context, reachableFirst(context, donors), upgradeFacts, missing);
+    if (copy === null) return null;
+    const { copied, dataImage } = copy;
+    const feed = copied && { from: copied.from.address, command: sendImages(copied.from, copied.names) };
+    const tag =
+      dataImage === undefined
+        ? undefined
+        : { source: routerImageBeside(dataImage, images.version), name: dataImage };
+    return loadImages(peer, feed, copied?.names ?? [], tag);
   };
   return step({
     ...supplyStepFields('copy', 'Copy missing images to', 'copy images', peer),
@@ -186,8 +194,14 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
         mandatoryCheck('image-source', 'A host has the images', (context) => {
           const upgradeFacts = upgradeFactsOf(context, id);
           if (!upgradeFacts || command(context)) return null;
-          const advice = msg`Without a registry, bring them to ${hostRef(id)} with docker load.`;
-          return msg`No host has ${imagesMissingOnHost(upgradeFacts, images).join(', ')} for ${upgradeFacts.architecture}. ${advice}`;
+          const lacking = imagesWithoutDonor(
+            context,
+            donors,
+            upgradeFacts,
+            imagesMissingOnHost(upgradeFacts, images),
+          );
+          const advice = msg`Without a registry, bring the images to ${hostRef(id)} with docker load.`;
+          return msg`No host has ${lacking} for ${upgradeFacts.architecture}. ${advice}`;
         }),
       ),
     ],

@@ -81,6 +81,12 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
     machine.images.add(name);
     return result(0, `Status: Downloaded newer image for ${name}\n`);
   },
+  tag: (machine, [source = '', name = '']) => {
+    if (!imagesOn(machine).includes(source))
+      return failure(1, `Error response from daemon: No such image: ${source}`);
+    machine.images.add(name);
+    return result(0);
+  },
   save: (machine, names) =>
     names.every((name) => imagesOn(machine).includes(name))
       ? result(0, `${'layer\n'.repeat(500_000)}${names.join(' ')} end\n`)

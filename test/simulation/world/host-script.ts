@@ -1,5 +1,6 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { imageOwner } from '../../../source/demo/releases.ts';
 import { runningWeaver, SLEEVE_MTU } from '../../../source/demo/world/host.ts';
 import { isIp } from '../../../source/host/address.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
@@ -127,7 +128,8 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
       is('unit-content', `${unit}.`);
   if (deep.includes('starts')) {
     out += is('systemd', `${system.systemd}`) + is('disk', '9000000 /var/lib/docker');
-    const pulled = [...images].flatMap((name) => /weave(?:exec)?:.*/.exec(name) ?? []);
+    const ofOwner = [...images].filter((name) => name.startsWith(`${imageOwner(scriptVersion)}/`));
+    const pulled = ofOwner.flatMap((name) => /weave(?:exec)?:.*/.exec(name) ?? []);
     const all = new Set([`weave:${scriptVersion}`, `weaveexec:${scriptVersion}`, ...pulled]);
     out += flag('images-known', true) + is('image', [...all].join('\n'));
   }

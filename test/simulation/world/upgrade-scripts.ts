@@ -38,8 +38,11 @@ export const upgradeScripts: Readonly<Record<string, Script>> = {
     }
     return result(0);
   },
-  'images-load': async (machine, _, input) =>
-    (await call(machine, 'docker', 'load', input.trimEnd())).code === 0 ? result(0) : unchanged,
+  'images-load': async (machine, [, , , , source, name = '', mode], input) => {
+    if (mode !== 'only' && (await call(machine, 'docker', 'load', input.trimEnd())).code !== 0)
+      return unchanged;
+    return !source || (await call(machine, 'docker', 'tag', source, name)).code === 0 ? result(0) : unchanged;
+  },
   'script-swap': async (machine, [weave = '', , , , next = '', kept = '', digest]) => {
     const { files } = machine;
     const [present = '', wanted = ''] = [weave, next].map((path) => files.read(path) ?? '');

@@ -208,8 +208,9 @@ it('no script has a call of Docker beside the gate', () => {
   const call =
     /^(?!.*(?:gated |may_(?:still_)?call_docker)).*(?:\$timeout|\$sudo|exec|\$\(|\|\||&&|if|[)";]|^) *docker (?!context |--version)[a-z"].*/gm;
   const calls = Object.values(scripts).flatMap((script) => script.match(call) ?? []);
-  // A line before this one asks the gate, whose refusal would be lost in the pipe.
-  expect(calls.filter((line) => !line.includes('| watch_pull'))).toEqual([]);
+  // The caller of the pull asks the gate, whose refusal would be lost in the pipe. The awk only names commands.
+  const isExcused = (line: string) => line.includes('echo "pid $$"') || / text ~ |\(text ~ /.test(line);
+  expect(calls.filter((line) => !isExcused(line))).toEqual([]);
 });
 
 it.each([

@@ -57,6 +57,7 @@ describe('what a start fetches', () => {
     ['/usr/bin/curl -L git.io/weave -o /usr/local/bin/weave', 'curl'],
     ['-/usr/bin/wget -O /opt/bin/weave https://example.com/weave', 'wget'],
     [`/bin/bash -ec 'x=$(curl -s https://example.com)'`, 'curl'],
+    ['/usr/bin/curl -o /opt/bin/weave localhost:8080/weave', 'curl'],
     ['/usr/bin/apt-get -y install ethtool', 'apt-get'],
   ])('names %s', (command, name) =>
     expect(read(`ExecStartPre=${command}\n${LAUNCH}`).fetches).toEqual([`start unit:2 ${name}`]),

@@ -9,7 +9,13 @@ import { nextVersion } from '../../../host/startup/next-version.ts';
 import { possibleObstacle } from '../../../host/startup/obstacle.ts';
 import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
-import { findImageHolder, type ImageSet, imagesMissingOnHost, upgradeObstacleCheck } from './upgrade.ts';
+import {
+  findImageCopy,
+  type ImageSet,
+  imagesMissingOnHost,
+  imagesWithoutDonor,
+  upgradeObstacleCheck,
+} from './upgrade.ts';
 
 // Checks for the installation of weave's script and images on a new host. They share their facts with upgrades:
 // `facts.upgrade` says which scripts and images a host has.
@@ -70,10 +76,10 @@ export const warnOfPullOnly = (
 ): Check =>
   upgradeObstacleCheck('image-source', 'Another host has the images', [id], (upgradeFacts) => {
     const missing = imagesMissingOnHost(upgradeFacts, images);
-    if (findImageHolder(context, peers, upgradeFacts, missing)) return null;
+    if (findImageCopy(context, peers, upgradeFacts, missing)) return null;
     return possibleObstacle(
       (on) =>
-        msg`No other host has ${missing.join(', ')} for ${upgradeFacts.architecture}, so ${on} must pull them.`,
+        msg`No other host has ${imagesWithoutDonor(context, peers, upgradeFacts, missing)} for ${upgradeFacts.architecture}, so ${on} must pull its images.`,
       'If it reaches no registry, bring them there with docker load.',
     );
   });

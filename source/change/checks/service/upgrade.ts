@@ -90,7 +90,7 @@ export const imagesOfTarget = (target: TargetRelease): ImageSet => ({
  * Returns the images that `supplier` lacks for the architecture of `recipient`, which may be the same host.
  * Nothing runs in weavedb, so its architecture doesn't matter.
  */
-export const findMissingImages = (
+const findMissingImages = (
   supplier: UpgradeFacts | undefined,
   recipient: UpgradeFacts,
   images: readonly string[],
@@ -106,7 +106,7 @@ export const imagesMissingOnHost = (upgradeFacts: UpgradeFacts, images: ImageSet
   findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts));
 
 /** Returns the first of `hosts` that has all these images for the architecture of `recipient`. */
-export const findImageHolder = (
+const findImageHolder = (
   context: CheckContext,
   hosts: readonly HostConfig[],
   recipient: UpgradeFacts,
@@ -115,6 +115,46 @@ export const findImageHolder = (
   hosts.find(
     ({ address }) => findMissingImages(upgradeFactsOf(context, address), recipient, images).length === 0,
   );
+
+/** How a host gets its missing images without a registry. */
+export type ImageCopy = {
+  /** The images that it gets from another host, if any. */
+  readonly copied: { readonly from: HostConfig; readonly names: readonly string[] } | null;
+  /** Set if no host has the image of weavedb. Nothing runs in that, so any image under its name will do. */
+  readonly dataImage?: string;
+};
+
+/** Returns how `recipient` can get these images from one of `hosts`; null if it can't. */
+export function findImageCopy(
+  context: CheckContext,
+  hosts: readonly HostConfig[],
+  recipient: UpgradeFacts,
+  missing: readonly string[],
+): ImageCopy | null {
+  const copyOf = (names: readonly string[]) => {
+    const from = findImageHolder(context, hosts, recipient, names);
+    return from ? { from, names } : null;
+  };
+  const whole = copyOf(missing);
+  if (whole) return { copied: whole };
+  const dataImage = missing.find(isDataImage);
+  if (dataImage === undefined) return null;
+  if (missing.length === 1) return { copied: null, dataImage };
+  const copied = copyOf(missing.filter((name) => name !== dataImage));
+  return copied && { copied, dataImage };
+}
+
+/** Returns the images for whose lack `findImageCopy` has found no way. */
+export function imagesWithoutDonor(
+  context: CheckContext,
+  hosts: readonly HostConfig[],
+  recipient: UpgradeFacts,
+  missing: readonly string[],
+): string {
+  const needed = missing.filter((name) => !isDataImage(name));
+  const nowhere = needed.filter((name) => !findImageHolder(context, hosts, recipient, [name]));
+  return nowhere.length > 0 ? nowhere.join(' or ') : `both ${needed.join(' and ')}`;
+}
 
 /** Whether Docker reported its images and its architecture. */
 const hasImageFacts = (upgradeFacts?: UpgradeFacts): upgradeFacts is UpgradeFacts =>

@@ -21,6 +21,8 @@ function names_present_image(words, n,  at, name) {
   return 0
 }
 
+function overwrites_weave(text) { return text ~ /( -[a-zA-Z]*[oO] ?| --output[^ ]*[ =]|> ?)[^ ]*\/weave / }
+
 # Returns the name of a command that needs another machine, or nothing. `text` begins and ends with a blank.
 function fetch_name(text, words, n,  docker) {
   docker = "[ /${](docker|DOCKER[}]?)( -[^ ]+( [^ ]*[:/][^ ]*)?)* "
@@ -36,7 +38,7 @@ function fetch_name(text, words, n,  docker) {
     return words[1]
   }
   # Units often wait for weave's own API.
-  if (text ~ /[ \/](127[.][0-9.]+|localhost|\[::1\])[:\/ ]| --unix-socket|WEAVE_HTTP_ADDR/) return ""
+  if (text ~ /[ \/](127[.][0-9.]+|localhost|\[::1\])[:\/ ]| --unix-socket|WEAVE_HTTP_ADDR/ && !overwrites_weave(text)) return ""
   return match(text, /[ \/](curl|wget) /) ? substr(text, RSTART + 1, 4) : ""
 }
 
@@ -69,14 +71,15 @@ function follow_command(text, place, may_fail, depth,  words, n, at, name) {
   }
   if (at > n || words[at] == "export") note_settings(words, n, exports_all || words[at] == "export")
   if (words[at] ~ /^([.]|source)$/) return follow_script(words[at + 1], may_fail, depth, 1)
+  # A site's script that is found by PATH is most likely here.
+  if (words[at] ~ /weave|[.]sh$/ && words[at] !~ /\//) words[at] = "/usr/local/bin/" words[at]
   if (words[at] ~ /^\// && words[at] !~ /\/(docker|weave)$/) {
     note_settings(words, at - 1, 1)
     follow_script(words[at], may_fail, depth, 0)
   }
   name = fetch_name(text, words, n)
   # A download that may fail still overwrites its file, perhaps with nothing.
-  if (name != "" && (!may_fail || name ~ /curl|wget/ && text ~ /( -[a-zA-Z]*[oO] ?| --output[^ ]*[ =]|> ?)[^ ]*\/weave /))
-    print "fetch", place, name
+  if (name != "" && (!may_fail || name ~ /curl|wget/ && overwrites_weave(text))) print "fetch", place, name
 }
 
 function follow_line(text, place, may_fail, depth,  commands, n, at) {
