@@ -405,6 +405,26 @@ it.each([
     'anna sees finished',
   ],
   [
+    'a removed host that is back is not taken for a reset one with the same short name',
+    'seed 121015 peers 5 names literal; 70s remove anna h4; seen:step#2 die h1; ran:weave-reset#1 die heir; seen:calm#1 come-back h1; seen:calm#1+20s come-back h3; seen:calm#1 come-back h4',
+    'sends weave-wipe to h4',
+  ],
+  [
+    'a dead peer is removed although one PEERS has missed an earlier removal',
+    'seed 121053 peers 3 literal; 0s die h2; 70s replace anna h2,h4; sent:weave-rmpeer#1 reboot h3 25s; seen:step#14 die h4',
+    'Remove dead peer h4: done',
+  ],
+  [
+    'a half-removed host is removed although one PEERS has missed an add',
+    'seed 121025 peers 4 names literal colleague; seen:calm#1+0s hand-add-short h5; seen:calm#1+20s hand-remove-halfway h1; seen:calm#1+40s hand-reboot h1',
+    'Remove web1.a.example: done',
+  ],
+  [
+    'a host that is half swapped for another by hand can be taken out',
+    'seed 121099 peers 3 spares 2 literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+20s remove anna h4; seen:calm#3+0s hand-add-halfway h4; seen:calm#3+20s hand-remove-halfway h1; seen:calm#3+40s hand-reboot h1',
+    'Remove h1: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

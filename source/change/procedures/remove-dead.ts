@@ -3,12 +3,12 @@ import type { PeerName } from '../../weave/peer-report.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
 import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
-import { peerListWithout, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
+import { savePeerListWithout, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import { changeState, removalState } from '../saved-state.ts';
+import { removalState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
@@ -50,7 +50,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         expects: { hosts: ids, answer: 'weave' },
         saveState: (context) => ({
           ...dead.saveState(context),
-          ...changeState.write({ peerList: peerListWithout(context, ids, id) }),
+          ...savePeerListWithout(context, ids, id),
         }),
       }),
       ...dead.steps(saved),

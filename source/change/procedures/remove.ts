@@ -4,12 +4,11 @@ import { peersComeFromFile } from '../checks/config/startup.ts';
 import {
   allPeerListsEditable,
   peerListsComplete,
-  peerListWithout,
+  savePeerListWithout,
   warnOfOutdatedPeerLists,
 } from '../checks/membership/peer-lists.ts';
 import { warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
-import { changeState } from '../saved-state.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { leaveCluster } from '../steps/leave.ts';
@@ -42,7 +41,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         ],
         expects: { hosts: others, answer: 'weave' },
         saveState: (context) => ({
-          ...changeState.write({ peerList: peerListWithout(context, others, id) }),
+          ...savePeerListWithout(context, others, id),
           ...leave.saveState(context),
         }),
       }),

@@ -74,8 +74,10 @@ function adviseOnOtherPeers(view: ClusterView, undecided: readonly HostAddress[]
   const unlisted = fixedPeers(view)
     .map(({ id }) => id)
     .filter((id) => isDecided(id) && listingPeers(view, id).lacking.some(isDecided) && hasJoined(view, id));
-  if (unlisted.length === 0) return '';
-  return msg` To list only ${listHosts(unlisted)} on all peers: ${consoleCommand('add', ...unlisted.map(hostRef))}.`;
+  const [first] = unlisted;
+  if (first === undefined) return '';
+  // Whoever has edited the files by hand may have begun to swap one host for another.
+  return msg` To list only ${listHosts(unlisted)} on all peers: ${consoleCommand('add', ...unlisted.map(hostRef))}. If ${hostRef(first)} is being taken out: ${consoleCommand('remove', hostRef(first))}.`;
 }
 
 /** Says that a removed host which some PEERS list may also be on its way back in: an add by hand begins with these files. */
@@ -103,7 +105,8 @@ export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView,
     : msg`A sync also takes ${host} out of PEERS. If it is to stay out: ${sync}. If not, add it first: ${consoleCommand('add', host)}.`;
   const others = finding.setting === peerListRule.subject ? adviseOnOtherPeers(view, undecided) : '';
   // Scripts rely on the fix for a PEERS that still lists a removed host. That sync stops nothing, and brings nobody back.
-  const keepsFix = finding.setting === peerListRule.subject && undecidedMembers(view).length === 0;
+  const keepsFix =
+    finding.setting === peerListRule.subject && undecidedMembers(view).length === 0 && others === '';
   const suggestedChange = keepsFix ? finding.suggestedChange : undefined;
   return { ...finding, suggestedChange, isEffect: true, remedy: msg`${choice}${others}` };
 }

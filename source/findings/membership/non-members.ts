@@ -9,6 +9,7 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import { isRemovedAddress } from '../../cluster/members/queries.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
 import { stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
+import { isReset } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
@@ -124,7 +125,7 @@ type UnknownPeer = ReturnType<typeof findUnknownPeers>[number];
 
 /** Returns the peers in the mesh that are no host of the config, and that no other finding covers. */
 const findUnexplainedPeers = (context: FindingContext) => {
-  const { removed, peers, missingInConfig, change, identities } = context;
+  const { removed, peers, spares, missingInConfig, change, identities } = context;
   const onlyInPeers = missingInConfig.hosts;
   const isExplained = (unknown: UnknownPeer): boolean => {
     const { name, nickname, address } = unknown;
@@ -134,7 +135,12 @@ const findUnexplainedPeers = (context: FindingContext) => {
     if (hasMoved) return true;
     // `reportUnconfiguredPeers` covers those that are in PEERS.
     const isInPeers = onlyInPeers.includes(address ?? '') || onlyInPeers.includes(nickname);
-    return isInPeers || hostsThatMayBe(identities, unknown).length > 0;
+    // A host without weave's data only shares the name of a peer that is linked from another address.
+    const isNamesake = (id: string) =>
+      address !== null &&
+      identities.hostOf(address) !== id &&
+      spares.some((one) => one.id === id && isReset(one));
+    return isInPeers || hostsThatMayBe(identities, unknown).some((id) => !isNamesake(id));
   };
   const reports = peers.flatMap(({ report }) => report ?? []);
   const expectedNames = new Set([

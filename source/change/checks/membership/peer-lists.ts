@@ -11,7 +11,8 @@ import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
-import { undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
+import { isGone, undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
+import { listingPeers } from '../../../cluster/members/signs.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
@@ -25,7 +26,7 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { NO_FULL_LIST } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchPeers } from '../../../host/startup/startup.ts';
 import { SYNC_ADVICE } from '../../../host/sync-advice.ts';
-import { changeState } from '../../saved-state.ts';
+import { changeState, type SavedState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check, checkOn, mandatoryCheckOn, predictable } from '../check.ts';
 import { protectedFileIssue } from '../config/protected-files.ts';
 import {
@@ -68,7 +69,7 @@ export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]
  * Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host
  * that it omits.
  */
-export const peerListWithout = (
+const peerListWithout = (
   context: CheckContext,
   ids: readonly HostAddress[],
   removed: HostAddress,
@@ -81,6 +82,31 @@ export const peerListWithout = (
   const missing = settled.filter((id) => !hosts.includes(id)).map((id) => listEntryFor(context.view, id));
   return [...list.filter((_, index) => hosts[index] !== removed), ...missing];
 };
+
+/**
+ * Returns the hosts in which the lists may differ during the removal of another. No sync can go first: it would lack a
+ * majority while an earlier removal is in some PEERS, or would list a host again that is half removed.
+ */
+function toleratedDrift(context: CheckContext, members: readonly HostAddress[], leaving: HostAddress) {
+  const { view } = context;
+  const listed = new Set(members.flatMap((id) => resolvePeerList(context, hostPeerList(context, id) ?? [])));
+  const removed = [...listed].filter((id) => stageOf(view, id).stage === 'removed' && isGone(view, id));
+  const partlyListed = members.filter((id) => listingPeers(view, id).lacking.length > 0);
+  return [
+    ...(lookUpHost(context, leaving).report === null ? removed : []),
+    ...(undecidedPeers(view).includes(leaving) ? partlyListed : []),
+  ].filter((id) => id !== leaving);
+}
+
+/** Returns, as saved state, the list that all remaining hosts must have after a removal; none if theirs may differ. */
+export const savePeerListWithout = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  removed: HostAddress,
+): SavedState =>
+  toleratedDrift(context, ids, removed).length > 0
+    ? {}
+    : changeState.write({ peerList: peerListWithout(context, ids, removed) });
 
 const describeUnconfigured = ({ view }: CheckContext, entries: readonly string[]): Message => {
   const advice = doubtAboutUnmatchedEntries(view, 'add it there first') ?? 'Add it there first.';
@@ -141,9 +167,10 @@ function incompleteListIssue(
 ): CheckIssue {
   // Each undecided host gets a change of its own, and these must not wait for each other.
   const undecided = undecidedPeers(context.view);
+  const drift = leaving && joining.length === 0 ? toleratedDrift(context, members, leaving) : [];
   const cluster = {
     ...toRuleContext(context),
-    changing: [...(leaving ? [leaving] : []), ...joining, ...undecided],
+    changing: [...(leaving ? [leaving] : []), ...joining, ...undecided, ...drift],
   };
   const checkedHosts =
     only === undefined
