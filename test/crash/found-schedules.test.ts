@@ -425,6 +425,11 @@ it.each([
     'Remove h1: done',
   ],
   [
+    'a cluster whose majority has died during its creation is created without them',
+    'seed 121043 peers 3 spares 0 new literal; 70s create anna; ran:change#4 die h1; sent:change#6 die receiver',
+    'Create cluster: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

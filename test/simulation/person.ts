@@ -1,5 +1,6 @@
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { chooseKind } from '../../source/change/procedures/index.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
@@ -19,6 +20,7 @@ import { driveUnderServices } from './services/operator.ts';
 import { formerAddress } from './world/addresses.ts';
 import type { Cluster } from './world/cluster.ts';
 import type { Route } from './world/connection.ts';
+import { rewrite } from './world/files.ts';
 import { addressOf, type Host } from './world/host.ts';
 import type { Style } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
@@ -65,6 +67,7 @@ export class Person {
   readonly #random: Random;
   /** Whether the config has each host as in PEERS, beside its login. */
   #hasEditedConfig = false;
+  #hasDroppedDeadHosts = false;
   #jobs: Job[] = [];
   #change: ActiveChange | null = null;
 
@@ -106,6 +109,7 @@ export class Person {
   #knownAddresses(): readonly string[] {
     const { hosts, history, isStrict, isLiteral } = this.#site;
     if (isStrict) return [...history.members];
+    if (this.#hasDroppedDeadHosts) return hosts.flatMap(({ isDead, address }) => (isDead ? [] : address));
     const named = hosts.find(({ weaver, address }) => weaver && history.members.has(address));
     if (
       !isLiteral ||
@@ -141,6 +145,24 @@ export class Person {
     this.#site.log.say(`${this.name} edits the config ${why}`);
     this.#site.log.count('bad days', `needed an edit of the config ${why}`);
     this.#hasEditedConfig = true;
+    return true;
+  }
+
+  /** Takes the dead hosts out of the config and of PEERS. Returns false if that was done before. */
+  dropDeadHosts(): boolean {
+    if (this.#hasDroppedDeadHosts) return false;
+    const { hosts, history, log } = this.#site;
+    log.say(`${this.name} takes the dead hosts out of the config and of PEERS`);
+    const dead = hosts.filter(({ isDead }) => isDead);
+    for (const host of dead) history.leftByHand(host);
+    const isAlive = (entry: string) => !dead.some(({ words }) => words.includes(entry));
+    for (const { machine, environmentFile, isDead } of hosts) {
+      const text = environmentFile?.replace(/(?<=^PEERS=").*(?="$)/m, (list) =>
+        list.split(' ').filter(isAlive).join(' '),
+      );
+      if (text && !isDead) rewrite(machine.files, hostPaths.environmentFile, text);
+    }
+    this.#hasDroppedDeadHosts = true;
     return true;
   }
 

@@ -34,10 +34,15 @@ function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: strin
 
 const CONFIG_ADVICE = /both "address" \(as in PEERS\) and "host"|correct its address in the config/;
 
+const DEAD_HOST_ADVICE = /dead for good, take it out of the config/;
+
+const hasRead = ({ operator }: Person, advice: RegExp): boolean =>
+  [...(operator?.screens ?? [])].some((screen) => advice.test(screen));
+
 /** The manual tells whoever starts a removed host to have it in the config. */
-function reasonToEditConfig({ operator }: Person, { hosts, history }: Site): string | null {
-  if ([...(operator?.screens ?? [])].some((screen) => CONFIG_ADVICE.test(screen))) return 'as advised';
-  const showsNothing = operator?.lastScreen.trim() === HEALTHY;
+function reasonToEditConfig(person: Person, { hosts, history }: Site): string | null {
+  if (hasRead(person, CONFIG_ADVICE)) return 'as advised';
+  const showsNothing = person.operator?.lastScreen.trim() === HEALTHY;
   return showsNothing && hosts.some((host) => isBackWithoutLink(host, hosts, history))
     ? 'for a host that no peer sees'
     : null;
@@ -65,5 +70,6 @@ export const demandWayOut = async (
   if (flaws.length === 0) return log.count('bad days', 'led to a healthy cluster');
   const why = reasonToEditConfig(dora, site);
   if (why && dora.editConfig(why)) return demandWayOut(people, site, untilDone);
+  if (hasRead(dora, DEAD_HOST_ADVICE) && dora.dropDeadHosts()) return demandWayOut(people, site, untilDone);
   log.violate('way-out', `${flaws.join('; ')}. The last screen:\n${screen}`);
 };

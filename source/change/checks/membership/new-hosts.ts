@@ -210,6 +210,22 @@ export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
 
 const CREATE_WITH_NEWER_WEAVE = msg`Create the cluster with weave ${NEWER_API_SINCE} or later: ${consoleCommand('create', '--download', NEWEST_VERSION)}.`;
 
+/** Checks that the hosts of a new cluster can be reached. There is no peer yet that could remove a dead one. */
+function foundersReachable(hosts: readonly HostAddress[]): Check {
+  const reachable = hostsReachable(hosts);
+  const run: Check['run'] = (context) => {
+    const result = reachable.run(context);
+    if (result.level !== 'block') return result;
+    return {
+      ...result,
+      details: [
+        'If a host is dead for good, take it out of the config, and out of PEERS on any host that has it.',
+      ],
+    };
+  };
+  return { ...reachable, run };
+}
+
 /**
  * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
  * `copySource` returns the host whose files are copied, and `entries` says how PEERS will name each host.
@@ -222,7 +238,7 @@ export const readyForWeave = (
   entries: PeerEntries,
 ): readonly Check[] => [
   // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
-  members.length > 0 ? mandatory(hostsReachable(hosts)) : hostsReachable(hosts),
+  members.length > 0 ? mandatory(hostsReachable(hosts)) : foundersReachable(hosts),
   onlyInPlan(hasRootAndTools(hosts)),
   dockerRuns(...hosts),
   {
