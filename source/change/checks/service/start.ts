@@ -186,7 +186,9 @@ const peerListResolves = obstacleCheck(
 /** Checks by a trial that the weave script runs on these hosts. A full disk has a check of its own, with better advice. */
 export const scriptWorks = (ids: readonly HostAddress[]): Check => ({
   ...obstacleCheck('trial', 'The weave script works in a trial', (facts) =>
-    roomObstacle(facts) ? { subject: 'trial', ...unsupported('a disk is full') } : trialObstacle(facts),
+    roomObstacle(facts)
+      ? { subject: 'trial', ...unsupported('a disk is full or read-only') }
+      : trialObstacle(facts),
   )(ids),
   reads: readsOn(ids, 'trial'),
 });
