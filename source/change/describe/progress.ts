@@ -184,7 +184,7 @@ function helpObstacle(help: NonNullable<Progress['help']>, canStartByKey: boolea
 function verifyingHeadline(run: Run, step: Step, hasProgress: boolean): Message {
   const isManual = step.action.kind === 'human';
   const command = run.context === null || hasProgress ? null : stepCommand(step, run.context);
-  const commandText = command?.does === undefined ? command?.says : undefined;
+  const commandText = command?.does === undefined && !command?.brief ? command?.says : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   if (commandText) return `${commandText} ended${onHost(run, step)}. ${doing}.`;
   return msg`${doing}: ${lowerFirst(step.title)}.`;

@@ -22,6 +22,7 @@ import {
   skipAction,
 } from './panel.ts';
 import {
+  describeDrainOutage,
   describeLostNewHosts,
   describeOutage,
   describeStoppedContainers,
@@ -136,6 +137,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const title = questionTitle(run, step, asked);
   const outage = describeOutage(run, asked);
   const risks = [
+    describeDrainOutage(run, asked),
     outage,
     describeStoppedContainers(run.context, asked),
     describeUnfinishedStop(asked),

@@ -96,8 +96,8 @@ export function describeLoss(
 }
 
 /**
- * Says whose containers these steps cut off, for how long, and whether their drain is an outage. Null if they take
- * nothing away, as where weave is down already.
+ * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
+ * down already.
  */
 export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
   const { context } = run;
@@ -111,10 +111,14 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
     );
     return describeLoss(context, hosts, describeTimeWithout(run, context, { hosts, lasts }), names) ?? [];
   });
-  const drain = jointDrainIn(run, steps);
-  const all = [...(drain ? [describeJointDrain(drain)] : []), ...losses];
-  return all.length === 0 ? null : joinMessages(all);
+  return losses.length === 0 ? null : joinMessages(losses);
 };
+
+/** Says how long nothing serves because these steps drain several hosts at once. Null if they don't. */
+export function describeDrainOutage(run: Run, steps: readonly Step[]): Message | null {
+  const drain = jointDrainIn(run, steps);
+  return drain && describeJointDrain(drain);
+}
 
 /** Says which containers a restart doesn't only cut off, but stops with their units. Null if there are none. */
 export function describeStoppedContainers(context: Run['context'], steps: readonly Step[]): Message | null {
