@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { msg } from '../../../source/base/text/message.ts';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
-import { failedAsBefore } from '../../../source/change/checks/network/traffic.ts';
 import { runChecks } from '../../../source/change/checks/run-checks.ts';
+import { unpassedNote } from '../../../source/change/describe/task-outcome.ts';
+import type { Run } from '../../../source/change/engine/run.ts';
+import type { Task } from '../../../source/change/engine/tasks.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../../source/change/saved-state.ts';
@@ -124,11 +126,14 @@ describe('traffic', () => {
   });
 
   it.each([
-    ['fails as before', cutOff, true],
-    ['is mended', fine, false],
-  ])('that %s after a start is remembered for the checklist', (_, after, expected) => {
-    const saved = stepOf(restart, `traffic:${H2}`).saveState?.(tested(after, baseline(cutOff))) ?? {};
-    expect(failedAsBefore(saved, H2)).toBe(expected);
+    ['fails as before', cutOff, 'still fails'],
+    ['is mended', fine, null],
+  ])('that %s after a start has its note in the checklist', (_, after, expected) => {
+    const step = stepOf(restart, `traffic:${H2}`);
+    const saved = step.saveState?.(tested(after, baseline(cutOff))) ?? {};
+    const run: Partial<Run> = { saved, acknowledged: new Map(), overridden: new Map() };
+    const task: Partial<Task> = { steps: [step], phase: 'done' };
+    expect(unpassedNote(run as Run, task as Task)).toBe(expected);
   });
 
   it.each([

@@ -8,16 +8,19 @@
 # exec_hook NAME SECONDS: becomes the hook, with nothing of ours: no input, variable, flock or ignored signal.
 # shellcheck disable=SC2016,SC2086 # The inner shell expands $0, and lists are split into words on purpose.
 exec_hook() {
-  hook=$1 limit=$2 signals=
+  hook=$1 limit=$2
   [ -n "$root" ] || PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin:/snap/bin
-  ! env --default-signal true 2>/dev/null || signals=--default-signal
+  # Before coreutils 8.31, env resets no signal. timeout catches INT, QUIT and HUP, which resets them for its child.
+  if env --default-signal true; then signals='env --default-signal'
+  elif timeout --foreground 0 true; then signals='timeout --foreground 0 env'
+  else signals='env'; fi 2>/dev/null
   set -f -- $occasion
   kind=$1 id=$2 host=$3
   shift 3
   umask 022
   cd "$root/" || exit
   # With --default-signal, the env of uutils adds RUST_SIGPIPE.
-  exec_within "$limit" env $signals -i PATH="$PATH" HOME="$root/root" WEAVE_CONSOLE_HOOK="$hook" \
+  exec_within "$limit" $signals -i PATH="$PATH" HOME="$root/root" WEAVE_CONSOLE_HOOK="$hook" \
     WEAVE_CONSOLE_KIND="$kind" WEAVE_CONSOLE_CHANGE="$id" WEAVE_CONSOLE_HOST="$host" WEAVE_CONSOLE_TURN="$*" \
     sh -c 'unset RUST_SIGPIPE; exec "$0"' "$root/etc/weave-console/hooks/$hook" </dev/null 2>&1
 }
