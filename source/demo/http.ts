@@ -46,15 +46,24 @@ const listAllocations = ({ containers }: Host): string => {
   return `${JSON.stringify({ owned })}\n`;
 };
 
+const listConnections = (world: World, weaver: Weaver): string =>
+  (buildWeaveReport(world, weaver).Router.Connections ?? [])
+    .map(
+      ({ Outbound, Address, State, Info }) =>
+        `${Outbound ? '->' : '<-'} ${Address.padEnd(21)} ${State.padEnd(11)} ${Info}\n`,
+    )
+    .join('');
+
 /**
  * Returns a simulated weave's answer to an HTTP GET.
- * It knows `/ip`, and `/report` with the console's templates; the rest is 404.
+ * It knows `/ip`, `/status/connections`, and `/report` with the console's templates; the rest is 404.
  * Tests compare it with recorded answers of real peers.
  */
 export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
   const { pathname, searchParams } = new URL(path, 'http://weave');
   const format = searchParams.get('format') ?? '';
   if (pathname === '/ip') return { status: 200, body: listAllocations(weaver.host) };
+  if (pathname === '/status/connections') return { status: 200, body: listConnections(world, weaver) };
   if (pathname === '/report' && format === DNS_NAMES_TEMPLATE)
     return { status: 200, body: listNames(world, weaver.host) };
   const print = renderersByFormat.get(format);

@@ -33,6 +33,8 @@ export type Hook = { readonly name: HookName; readonly digest: string; readonly 
 export type HookRun = {
   readonly name: HookName;
   readonly hasPassed: boolean;
+  /** Set if it has not run, because the host waits for a link. */
+  readonly awaitsLink?: true;
   /** A sentence about how it ended. */
   readonly ending: string;
   readonly lastLines: readonly string[];
@@ -85,6 +87,7 @@ export function parseHookRuns(lines: readonly string[]): readonly HookRun[] {
       runs.push({
         name,
         hasPassed: word === 'hook-passed' || word === 'hook-interrupted',
+        ...(word === 'hook-unlinked' && { awaitsLink: true }),
         ending,
         lastLines: output.slice(-MAX_LAST_LINES),
         ...(outputFile && { outputFile }),

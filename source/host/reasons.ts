@@ -104,6 +104,8 @@ export const REASONS = {
     'hook-unfit': 'It did not run, because its file is missing, not executable, or not safe to run as root.',
     'hook-late':
       'It has not run yet, because %s is still starting. The host waits on, and then runs it. A retry waits for no unit.',
+    'hook-unlinked':
+      'It has not run yet, because weave has no link to another peer. Unless the host reboots, it runs the hook once there is one.',
     'hook-early': 'It did not run, because %s is not back. Check that first: a retry waits for no unit.',
     'hook-undrained': 'The host is no longer drained, so weave was left alone. Try again.',
     'hook-changed': 'The hook %s has changed since you confirmed it, so nothing ran. Try again.',

@@ -256,3 +256,6 @@ export const parseJournal = (file: string): ParsedJournal => {
   }
   return { entries, problems };
 };
+
+/** The `check` of the `acknowledged` entry by which a person has after-start run on a host that can't serve yet. */
+export const PUT_BACK = 'put-back';

@@ -14,13 +14,21 @@ export const HOOK_TIME: Millis = 600_000;
 export const READY_TIME: Millis = 20_000;
 /** How long a host waits for weave and its units before after-start. */
 export const RETURN_TIME: Millis = 180_000;
+/** How much of that time it waits for a link. It then waits on in the background. */
+const LINK_TIME: Millis = 20_000;
 /** The time for a hook, and for the script around it. */
 const RUN_TIME = HOOK_TIME + 30_000;
 
 /** The exit code if the host is not drained, and weave was left alone. */
 export const EXIT_NOT_DRAINED = 78;
 
+/** The exit code if after-start has not run, and the host waits for a link. */
+export const EXIT_UNLINKED = 75;
+
 export type { Occasion };
+
+/** Whether after-start waits for a link to another peer. */
+type LinkNeed = { readonly needsLink: boolean };
 
 /** The checksums of the hooks that a person has confirmed. A hook without one doesn't run. */
 export type ConfirmedHooks = { readonly beforeStop?: string; readonly afterStart?: string };
@@ -48,15 +56,27 @@ export const clearDebtLine = (host: HostConfig): string => `rm -f ${typedPath(ho
 export const payDebtLine = (host: HostConfig, occasion: Occasion): string =>
   `${hookLine(host, 'after-start', occasion)} && ${clearDebtLine(host)}`;
 
-const setupArguments = (host: HostConfig, occasion: Occasion): readonly string[] => [
-  host.stateDir,
-  host.layout?.root ?? '',
-  formatOccasion(host, occasion),
-  String(HOOK_TIME / 1000),
-];
+function setupArguments(host: HostConfig, occasion: Occasion, { needsLink }: LinkNeed): readonly string[] {
+  const [, control = ''] = weaveSetupArguments(host);
+  const { WEAVE_HTTP_ADDR = control, WEAVE_CONTAINER_NAME = 'weave' } = host.layout?.callVariables ?? {};
+  return [
+    host.stateDir,
+    host.layout?.root ?? '',
+    formatOccasion(host, occasion),
+    String(HOOK_TIME / 1000),
+    // As in `lib/weave-setup.sh`, an address that the config sets wins over that of the unit.
+    control === '127.0.0.1:6784' ? WEAVE_HTTP_ADDR : control,
+    WEAVE_CONTAINER_NAME,
+    needsLink ? 'linked' : 'alone',
+  ];
+}
 
-const drainArguments = (host: HostConfig, occasion: Occasion, hooks: ConfirmedHooks): readonly string[] => [
-  ...setupArguments(host, occasion),
+const drainArguments = (
+  host: HostConfig,
+  occasion: Occasion,
+  hooks: ConfirmedHooks & LinkNeed,
+): readonly string[] => [
+  ...setupArguments(host, occasion, hooks),
   hooks.beforeStop ?? '-',
   hooks.afterStart ?? '-',
 ];
@@ -65,7 +85,7 @@ const drainArguments = (host: HostConfig, occasion: Occasion, hooks: ConfirmedHo
 export const withHooksAround = (
   host: HostConfig,
   occasion: Occasion,
-  hooks: ConfirmedHooks,
+  hooks: ConfirmedHooks & LinkNeed,
   fate: 'stays' | 'leaves',
   inner: Command<'changes'>,
 ): Command<'changes'> => ({
@@ -82,7 +102,7 @@ export const INTERRUPT_LINE = 'interrupt\n';
 export const drainCommand = (
   host: HostConfig,
   occasion: Occasion,
-  hooks: ConfirmedHooks,
+  hooks: ConfirmedHooks & LinkNeed,
 ): Command<'changes'> =>
   changes(
     'hook-drain',
@@ -96,9 +116,9 @@ export const drainCommand = (
 export const putBackCommand = (
   host: HostConfig,
   occasion: Occasion,
-  hooks: ConfirmedHooks,
+  hooks: ConfirmedHooks & LinkNeed,
 ): Command<'changes'> =>
-  changes('hook-put-back', scripts.hooksPutBack, setupArguments(host, occasion), RUN_TIME, {
+  changes('hook-put-back', scripts.hooksPutBack, setupArguments(host, occasion, hooks), RUN_TIME, {
     says: hooks.afterStart && hookLine(host, 'after-start', occasion),
   });
 
@@ -106,17 +126,14 @@ export const putBackCommand = (
 export function afterStartCommand(
   host: HostConfig,
   occasion: Occasion,
-  { awaitsUnits }: { readonly awaitsUnits: boolean },
+  { awaitsUnits, needsLink }: LinkNeed & { readonly awaitsUnits: boolean },
 ): Command<'changes'> {
-  const [, control = '', , unit = ''] = weaveSetupArguments(host);
-  const { WEAVE_HTTP_ADDR = control, WEAVE_CONTAINER_NAME = 'weave' } = host.layout?.callVariables ?? {};
+  const [, , , unit = ''] = weaveSetupArguments(host);
   const args = [
-    ...setupArguments(host, occasion),
+    ...setupArguments(host, occasion, { needsLink }),
     String(RETURN_TIME / 1000),
+    String(LINK_TIME / 1000),
     unit,
-    // As in `lib/weave-setup.sh`, an address that the config sets wins over that of the unit.
-    control === '127.0.0.1:6784' ? WEAVE_HTTP_ADDR : control,
-    WEAVE_CONTAINER_NAME,
     awaitsUnits ? 'with-units' : 'anyway',
   ];
   return changes('hook-after-start', scripts.hooksAfterStart, args, RETURN_TIME + RUN_TIME, {

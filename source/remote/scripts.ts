@@ -23,6 +23,7 @@ import libFlush from './scripts/lib/flush.sh' with { type: 'text' };
 import libHookDrain from './scripts/lib/hook-drain.sh' with { type: 'text' };
 import libHookFiles from './scripts/lib/hook-files.sh' with { type: 'text' };
 import libHookNote from './scripts/lib/hook-note.sh' with { type: 'text' };
+import libHookReturn from './scripts/lib/hook-return.sh' with { type: 'text' };
 import libHookRun from './scripts/lib/hook-run.sh' with { type: 'text' };
 import libHookSetup from './scripts/lib/hook-setup.sh' with { type: 'text' };
 import libIdleSystemd from './scripts/lib/idle-systemd.sh' with { type: 'text' };
@@ -149,6 +150,7 @@ const includes = {
   'lib/hook-drain.sh': libHookDrain,
   'lib/hook-files.sh': libHookFiles,
   'lib/hook-note.sh': libHookNote,
+  'lib/hook-return.sh': libHookReturn,
   'lib/hook-run.sh': libHookRun,
   'lib/hook-setup.sh': libHookSetup,
   'lib/idle-systemd.sh': libIdleSystemd,

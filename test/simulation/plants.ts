@@ -61,7 +61,7 @@ export const plants = {
   // after-start is no part of the job, and so needs a console.
   'stays-drained': {
     file: 'source/change/turn/job.ts',
-    right: 'beside.length > 1 ? undefined : afterStart',
+    right: 'needsConsole ? undefined : afterStart',
     wrong: '',
   },
   'pause-ignored': {

@@ -1,12 +1,15 @@
+import { readFileSync } from 'node:fs';
 import { assert, describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../source/change/checks/check.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { changePage } from '../../source/change/describe/record.ts';
-import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
+import { applicationsInTheWay, waiverChoices } from '../../source/change/describe/waiting.ts';
 import { currentOutages } from '../../source/change/engine/run-outages.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
 import { planContent } from '../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../source/change/review/plan-differences.ts';
+import { hostPaths } from '../../source/demo/machine/files.ts';
+import type { Machine } from '../../source/demo/machine/machine.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
 import { rebootContainers } from '../../source/demo/world/containers.ts';
@@ -50,6 +53,14 @@ describe('in simulated time', () => {
     changePage(buildChangeRecord(change.snapshot().log) as ChangeRecord).join('\n');
   const waive = (change: ActiveChange) =>
     change.send({ kind: 'waive', applications: applicationsInTheWay(change.snapshot().run) });
+  /** Parts a host from the other peers, and returns what mends that. */
+  const cutOff = ({ world, host }: Machine) => {
+    world.cut(
+      [host.id],
+      [...world.hosts.keys()].filter((id) => id !== host.id),
+    );
+    return () => world.heal();
+  };
   /** Drives a change until a step fails. */
   const untilFailed = (change: ActiveChange) => expect(drive(change, careless)).rejects.toThrow('It failed.');
 
@@ -76,7 +87,7 @@ describe('in simulated time', () => {
     const change = await start('restart-all');
     await asked(change, `stop:${h1}`);
     expect(screenOf(change)).toMatch(
-      /ready must pass first on h1 h2 h3.*before-stop && systemctl stop.*10 min.*hooks\/after-start/s,
+      /ready must pass first on h1 h2 h3.*before-stop must pass within 10 min.*systemctl stop.*after-start runs/s,
     );
     await confirm(change, `stop:${h1}`);
     await confirm(change, `stop:${h2}`, { rest: true });
@@ -285,15 +296,58 @@ describe('in simulated time', () => {
     };
 
     it.each(['restart-peer', 'remove-peer'] as const)(
-      '%s waits with the host drained if another is no longer ready, and drains only once',
+      '%s waits with the host drained if another is no longer ready, and then drains it again',
       async (kind) => {
         const { change, site, install, calls } = await untilHeld(kind);
         expect([site.done, calls('h2')]).toEqual([[], 'ready before-stop']);
         install('h3', 'ready');
         expect((await drive(change, careless)).how).toBe('finished');
-        expect(calls('h2').match(/before-stop/g)).toHaveLength(1);
+        expect(calls('h2')).toMatch(/^ready before-stop before-stop(?: after-start ready)?$/);
       },
     );
+
+    it('a question after the drain shows before-stop, which then runs again', async () => {
+      const { change, install, calls } = await untilDraining();
+      install('h2', 'after-start', 'echo new');
+      await asked(change, 'stop');
+      expect(screenOf(change)).toMatch(/h2 is drained.*before-stop runs again/s);
+      await drive(change, careless);
+      expect(calls('h2')).toBe('ready before-stop before-stop after-start ready');
+    });
+
+    it('asks after the third drain that is followed by a wait', async () => {
+      const { change, install, calls } = await untilHeld();
+      for (const drains of [2, 3]) {
+        install('h3', 'ready');
+        await eventually(() => expect(calls('h2').match(/before-stop/g)).toHaveLength(drains));
+        install('h3', 'ready', 'exit 1');
+        await untilShown(change, /^waiting/);
+      }
+      install('h3', 'ready');
+      await asked(change, 'stop');
+      expect(calls('h2').match(/before-stop/g)).toHaveLength(3);
+    });
+
+    it('a reboot ends the drain, so the question shows before-stop again', async () => {
+      const { change, site, install } = await untilHeld();
+      await site.demo.faults.run('reboot h2');
+      await untilShown(change, /^waiting\n(?!h2 is drained, and weave)/);
+      install('h3', 'ready');
+      await asked(change, 'stop');
+      expect(screenOf(change)).toMatch(/^(?!.*weave still runs there).*before-stop/s);
+      expect((await drive(change, careless)).how).toBe('finished');
+    });
+
+    it('a host that has lost its links during the drain is put back only once it has one', async () => {
+      const { change, machine, calls } = await untilHeld();
+      const heal = cutOff(machine('h2'));
+      await eventually(() => expect(machine('h2').host.weaver?.ends.size).toBe(0));
+      change.send({ kind: 'pause' });
+      await untilShown(change, /^failed.*no link/s);
+      expect(calls('h2')).not.toContain('after-start');
+      heal();
+      await eventually(() => expect(machine('h2').files.has(OWED)).toBe(false));
+    });
 
     it('weave is not stopped unasked if another peer has lost power', async () => {
       const { change, site } = await untilDraining('restart-peer', 5);
@@ -346,6 +400,114 @@ describe('in simulated time', () => {
       await drive(change, careless);
       expect(calls('h2').match(/before-stop/g)).toHaveLength(2);
     });
+  });
+
+  describe('a host that comes back without its network', () => {
+    const HELD = /h2 stays drained, and owes its hook after-start, until it has a link/;
+    /** Returns once h2 has started weave without a link. */
+    const untilAlone = async (way: 'restart' | 'work' | 'reboot') => {
+      const opened = await open();
+      const change = await start('restart-peer', h2, { maintenance: way !== 'restart' });
+      await confirm(change, 'stop');
+      if (way === 'restart') await eventually(() => expect(opened.site.done).not.toEqual([]));
+      else await asked(change, 'work');
+      const heal = cutOff(opened.machine('h2'));
+      if (way === 'reboot') await opened.site.demo.faults.run('reboot h2');
+      if (way === 'work') change.send({ kind: 'work-done' });
+      if (way === 'work') await confirm(change, 'start');
+      await untilShown(change, HELD);
+      return { ...opened, change, heal };
+    };
+
+    it.each(['restart', 'work', 'reboot'] as const)(
+      'after a %s, stays drained until it has a link',
+      async (way) => {
+        const { change, calls, heal } = await untilAlone(way);
+        expect(calls('h2')).not.toContain('after-start');
+        heal();
+        expect((await drive(change, careless)).how).toBe('finished');
+        expect(calls('h2').match(/after-start/g)).toHaveLength(1);
+      },
+    );
+
+    it('finishes alone once it has a link', async () => {
+      const { change, machine, heal } = await untilAlone('restart');
+      change.send({ kind: 'pause' });
+      await change.ended;
+      expect(screenOf(change)).toMatch(/Drained +h2, until the hook after-start has passed/);
+      heal();
+      await eventually(() => expect(machine('h2').files.has(OWED)).toBe(false));
+    });
+
+    it.each(['restart', 'work'] as const)('after a %s, is put back by a decision', async (way) => {
+      const { change, calls, heal, machine } = await untilAlone(way);
+      expect(screenOf(change)).toMatch(/waive/);
+      change.send({ kind: 'waive', applications: waiverChoices(change.snapshot().run)[0] ?? [] });
+      await eventually(() => expect(machine('h2').files.has(OWED)).toBe(false));
+      heal();
+      expect((await drive(change, careless)).how).toBe('finished');
+      expect(calls('h2').match(/after-start/g)).toHaveLength(1);
+      expect(recordOf(change)).toContain('A person decided to put it back anyway.');
+    });
+
+    it('after a maintenance, stays drained until its traffic test passes', async () => {
+      const { site, calls } = await open();
+      const change = await start('restart-peer', h2, { maintenance: true });
+      await confirm(change, 'stop');
+      await asked(change, 'work');
+      change.send({ kind: 'work-done' });
+      await confirm(change, 'start');
+      await untilShown(change, /^verifying/);
+      await site.demo.faults.run('drop-rule h2');
+      await untilShown(change, /h2 stays drained.*until its traffic test passes.*waive/s);
+      expect(calls('h2')).not.toContain('after-start');
+      await site.demo.faults.run('delete-rule h2');
+      await untilShown(change, /^done/);
+    });
+
+    it('is not waited for if it is the only peer', async () => {
+      const { calls } = await open('healthy', 1);
+      await drive(await start('restart-peer', h1), careless);
+      expect(calls('h1')).toBe(TURN);
+    });
+
+    it('is not waited for if the other peers were down before', async () => {
+      const { site, calls } = await open();
+      for (const id of ['h1', 'h3']) await site.demo.faults.run(`stop ${id}`);
+      const change = await start('restart-peer', h2);
+      void drive(change, { ...careless, overrides: ['majority', `encrypts:${h2}`] }).catch(() => {});
+      await eventually(() => expect(calls('h2')).toMatch(/^ready before-stop after-start/));
+    });
+  });
+
+  it('resumes a maintenance that 0.9.0 has left, and pays its debt', async () => {
+    const { site, machine, calls } = await open('applications', 5);
+    const stored = (name: string) =>
+      readFileSync(`test/fixtures/maintenance-0.9.0/${name}`, 'utf8').replace(/17990789\d\d/g, () =>
+        String(Math.floor(site.world.wallAt(site.world.now) / 1000)),
+      );
+    await machine('h2').stop();
+    for (const name of ['after-start-owed', 'drained', 'units'])
+      machine('h2').files.write(`${hostPaths.stateDir}/${name}`, stored(name), 0o600);
+    for (const { lock } of site.hosts) lock.record = stored('lock.json').trim();
+    const change = await resume(openConsole('ben'));
+    await asked(change, 'work');
+    change.send({ kind: 'work-done' });
+    expect((await drive(change, careless)).how).toBe('finished');
+    expect([calls('h2'), machine('h2').files.has(OWED)]).toEqual(['after-start ready', false]);
+    // Version 0.9.0 goes on at the step that a record names, and takes all before it for done.
+    expect(change.snapshot().steps.map(({ id }) => id)).toEqual([
+      'preflight',
+      'traffic',
+      'stop',
+      'work',
+      'start',
+      'names-after-start',
+      `containers:${h2}`,
+      'hook-after-start',
+      `traffic:${h2}`,
+      'summary',
+    ]);
   });
 
   it('runs after-start only when the containers are back that a restart of Docker has left behind', async () => {

@@ -8,7 +8,7 @@ import { inconclusive } from '../checks/result.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
 import { defineState, flagField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import { alsoReading, alsoSaving, commandOf, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
+import { alsoReading, alsoSaving, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
 import { type ChangeScope, isMaintenance, type Turn } from '../steps/turn.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { containerActions } from './advice.ts';
@@ -114,13 +114,4 @@ export function containersStep(turn: Turn, { saved, hosts }: ChangeScope): Step 
   return id && isMaintenance(turn) && state.read(saved, id).hasStep
     ? reviveStep(requireHost(hosts, id))
     : undefined;
-}
-
-/** Keeps after-start out of the job of a start while containers are missing, since it puts the host back into service. */
-export function withWaitForContainers(hook: Step | undefined, turn: Turn): Step | undefined {
-  const action = commandOf(hook);
-  if (!hook || !action || !isMaintenance(turn)) return hook;
-  const inJob: typeof action.inJob = (id, context) =>
-    revivalOf(context, id).length > 0 ? null : (action.inJob?.(id, context) ?? null);
-  return { ...hook, action: { ...action, inJob } };
 }

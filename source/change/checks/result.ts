@@ -30,7 +30,11 @@ export type AwaitedApplication = {
   /** When its next health check is due. */
   readonly dueAt?: Millis;
   readonly isHook?: true;
+  /** Set if it is the network of a host that stays out of service meanwhile. */
+  readonly holdsHost?: true;
 };
+
+export type AwaitedResult = CheckResult & { readonly awaited: AwaitedApplication };
 
 /** Gaps in the facts of hosts, and sentences about anything else that was not checked. */
 export type CheckGaps = readonly (Gap | Message)[];

@@ -9,6 +9,7 @@ import { titleOfChange } from '../engine/titles.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import { fallbackReasonLines, verbToRepeat } from './fallback.ts';
+import { networkWait } from './held-hosts.ts';
 import {
   choiceAction,
   indentedLine,
@@ -139,7 +140,10 @@ export const blockedState = (
   const blocks = currentUnresolvedChecks(run).filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningPanel(run);
   const wait =
-    dockerWait(run, step, since) ?? applicationsWait(run, step, since, now) ?? loginWait(run, blocks, since);
+    dockerWait(run, step, since) ??
+    networkWait(run, step, since) ??
+    applicationsWait(run, step, since, now) ??
+    loginWait(run, blocks, since);
   if (wait !== null) return wait;
   return panel(
     'bad',

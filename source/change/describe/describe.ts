@@ -18,6 +18,7 @@ import { blockedState, type LikelyCause } from './blocked.ts';
 import { checkingWait } from './checking.ts';
 import { drainWait, withDrainedHosts } from './drain.ts';
 import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
+import { withHeldHosts } from './held-hosts.ts';
 import { withOutageClock, withSlowDrains } from './joint-outage.ts';
 import { withHostsLeftDrained } from './left-drained.ts';
 import { lockWait } from './lock.ts';
@@ -154,7 +155,7 @@ export const describeChange = (
     : withWaysOut(run, state, findObstacles);
   const shown = withOpenOutages(
     run,
-    withOutageClock(run, withDrainedHosts(run, withHostsLeftDrained(run, ofStep)), now),
+    withOutageClock(run, withHeldHosts(run, withDrainedHosts(run, withHostsLeftDrained(run, ofStep))), now),
     isWait(state) ? state.expectedAway : [],
   );
   if (starting === null) return renderPanel(run, shown);

@@ -24,7 +24,7 @@ export function drainWait({ phases, at, pausing, lock }: Run): Wait | null {
   const seen = [indentedLine(`The hook ${name} may take up to ${TIME_LIMIT}.`)];
   const common = { since: phase.since, hosts, needs: 'login', seen } as const;
   if (name === 'after-start') {
-    const awaited = msg`Putting ${names} back into service. Weave was not stopped.`;
+    const awaited = msg`Putting ${names} back into service.${phase.leaving ? ' Weave was not stopped.' : ''}`;
     return { ...common, title: 'putting back', awaited, actions: [] };
   }
   return {
@@ -45,7 +45,7 @@ export function withDrainedHosts(run: Run, shown: DraftPanel): DraftPanel {
   const hosts = drainedHosts(run);
   const phase = run.phases[run.at]?.phase;
   if (hosts.length === 0 || phase === 'running' || phase === 'verifying') return shown;
-  const notice = msg`${hostsWithVerb(hosts, 'is', 'are')} drained, and weave still runs there.`;
+  const notice = msg`${hostsWithVerb(hosts, 'is', 'are')} drained, and weave still runs there.${phase === 'checking' ? '' : ' The hook before-stop runs again before the stop.'}`;
   const putBack = panelAction('pause', msg`put ${listHosts(hosts)} back into service, and pause`, 'put back');
   const canPutBack = run.lock.kind === 'held';
   return {

@@ -63,7 +63,7 @@ export function hostTurns(run: Run, now: Millis): readonly HostTurn[] {
   const accepted = buildTasks(run).filter((task) => unpassedNote(run, task) !== null);
   return run.procedure.hosts.map(({ address: host }) => {
     const first = steps.findIndex((step) => step.on === host);
-    const last = steps.findIndex((step) => trafficOf(step)?.only === host);
+    const last = steps.findLastIndex((step) => trafficOf(step)?.only === host);
     const isCurrent = (first <= run.at && run.at <= last) || steps[run.at]?.on === host;
     const phases = run.phases.slice(first, last + 1);
     const status = (): Status => {

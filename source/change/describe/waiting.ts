@@ -2,11 +2,13 @@ import { formatDuration, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { AwaitedApplication, CheckResult } from '../checks/result.ts';
+import { heldHosts } from '../engine/held-hosts.ts';
 import { waivableResults } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { type Step, stopsWeave } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
+import { describePuttingBack } from './held-hosts.ts';
 import {
   type DraftLine,
   indentedLine,
@@ -41,7 +43,10 @@ export function applicationsInTheWay(run: Run): readonly AwaitedApplication[] {
 
 /** Returns what a person can choose to go on without: the worst application, all that are in the way, or any other. */
 export function waiverChoices(run: Run): readonly (readonly AwaitedApplication[])[] {
-  const [first, ...others] = currentResults(run).map(({ awaited }) => [awaited]);
+  const held = heldHosts(run).map(({ result }) => result.awaited);
+  const results = currentResults(run).filter(({ awaited }) => !awaited.holdsHost);
+  if (results.length === 0) return held.length > 0 ? [held] : [];
+  const [first, ...others] = results.map(({ awaited }) => [awaited]);
   const all = applicationsInTheWay(run);
   return first ? [first, ...(all.length > 1 ? [all] : []), ...others] : [];
 }
@@ -148,6 +153,7 @@ export function applicationsWait(run: Run, step: Step, since: Millis, now: Milli
 
 /** Returns the question whether to go on without these applications, and what to know before answering it. */
 export function describeWaiving(run: Run, awaited: readonly AwaitedApplication[]): readonly Message[] {
+  if (awaited.every(({ holdsHost }) => holdsHost)) return describePuttingBack(awaited);
   const names = awaited.slice(0, MAX_SHOWN).map(({ name, host }) => msg`${name} on ${hostRef(host)}`);
   const rest = awaited.length > MAX_SHOWN ? ` and ${awaited.length - MAX_SHOWN} more` : '';
   const question = msg`Go on without ${joinMessages(names, ', ')}${rest}?`;

@@ -8,17 +8,21 @@ import { succeeded } from '../../remote/command.ts';
 import type { DrainCommand, HookFailure, HostCommand, HostOutcome } from '../steps/action.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import { didNotRun, mergeOutcomes } from './parallel-outcome.ts';
-import type { EffectOf, EventOf, Leaving, PhaseOf, Run, RunEvent } from './run.ts';
+import type { EffectOf, EventOf, Leaving, PhaseOf, Run, RunEvent, StepPhase } from './run.ts';
 import { currentStep, endAfter, type RunUpdate, withEffects, withPhase } from './run-update.ts';
 import { markStepFailed } from './step-problems.ts';
 import { readHostsEffect } from './step-readings.ts';
 import { onOutcome } from './verify.ts';
 
 // A confirmed step with a drain sends that first. It then goes back to `checking`, and its own command follows only if
-// new readings leave its question as it was. Whoever decides against the stop meanwhile puts the hosts back. If the
+// new readings leave its question as it was, and the drain is fresh. Whoever decides against the stop meanwhile puts the hosts back. If the
 // console can't, a watchdog on each host does.
 
-const isSent = ({ drained }: Run, host: HostAddress): boolean => drained.some(({ on }) => on === host);
+/** A second guard that takes longer counts as a wait, in ms. */
+const USUAL_GUARD: Millis = 30_000;
+
+/** How often one confirmation lets a drain run again. A drain may itself cause the wait that follows it. */
+const MAX_RENEWALS = 2;
 
 /** Returns the hosts that this session has drained, and that show it. */
 export function drainedHosts(run: Run): readonly HostAddress[] {
@@ -28,29 +32,48 @@ export function drainedHosts(run: Run): readonly HostAddress[] {
 }
 
 function pendingDrains(run: Run, step: Step): readonly DrainCommand[] {
-  const done = drainedHosts(run);
+  const done = drainedHosts(run).filter((id) => !run.drained.some(({ on, isStale }) => on === id && isStale));
   const all = run.context && commandOf(step)?.drain?.commands(run.context);
   return (all ?? []).filter(({ on }) => !done.includes(on));
 }
 
-/** Whether a host was put back behind this session's back. One confirmation covers one drain. */
-export const hasDrainLapsed = (run: Run, step: Step): boolean =>
-  pendingDrains(run, step).some(({ on }) => isSent(run, on));
+/** Whether a drain needs a new confirmation: its host was put back behind this session's back, or it has run too often. */
+export function hasDrainLapsed(run: Run, step: Step): boolean {
+  const holding = drainedHosts(run);
+  return pendingDrains(run, step).some((pending) =>
+    run.drained.some(
+      ({ on, renewals }) => on === pending.on && (!holding.includes(on) || renewals >= MAX_RENEWALS),
+    ),
+  );
+}
+
+/** Marks the drains as stale once their step waits or asks, since a load balancer may forget them meanwhile. */
+export function withStaleDrains(run: Run, now: Millis): Run {
+  const phase = run.phases[run.at];
+  if (run.drained.every(({ isStale }) => isStale) || !phase || !('since' in phase)) return run;
+  if (phase.phase === 'running' || phase.phase === 'verifying') return run;
+  // Hosts that are always slow to read would be so again.
+  const isSlow = now - phase.since > USUAL_GUARD && run.drained.every(({ renewals }) => renewals === 0);
+  if (phase.phase === 'checking' && !isSlow) return run;
+  return { ...run, drained: run.drained.map((one) => ({ ...one, isStale: true })) };
+}
 
 const putBackCommands = (drains: readonly DrainCommand[]): readonly HostCommand[] =>
   drains.map(({ on, putBack }) => ({ on, command: putBack }));
 
-function sendHook(
+export function sendHook(
   run: Run,
   step: Step,
   now: Millis,
   commands: readonly HostCommand[],
   {
     leaving,
+    returnTo,
     ...effect
   }: Required<Pick<EffectOf<'run'>, 'hook'>> & {
     readonly confirmed?: Confirmation;
     readonly leaving?: Leaving;
+    readonly returnTo?: StepPhase;
   },
 ): RunUpdate | null {
   const [first, ...alongside] = commands.map(({ on, command }) => ({ on, command }));
@@ -58,7 +81,10 @@ function sendHook(
   const attempt = run.lastNumber + 1;
   const hook = { name: effect.hook.name, hosts: commands.map(({ on }) => on) };
   return withEffects(
-    withPhase({ ...run, lastNumber: attempt }, { phase: 'running', since: now, attempt, hook, leaving }),
+    withPhase(
+      { ...run, lastNumber: attempt },
+      { phase: 'running', since: now, attempt, hook, leaving, returnTo },
+    ),
     { kind: 'run', step: step.id, attempt, ...first, alongside, ...effect },
   );
 }
@@ -75,7 +101,11 @@ export function startDrain(
   if (pending.length === 0 || run.context === null) return null;
   const drained = [
     ...run.drained.filter(({ on }) => !pending.some((again) => again.on === on)),
-    ...pending.map((one) => ({ ...one, isRepeated: isSent(run, one.on) })),
+    ...pending.map((one) => {
+      const last = run.drained.find(({ on }) => on === one.on);
+      const renewals = last && !confirmed ? last.renewals + 1 : 0;
+      return { ...one, step: step.id, isRepeated: last !== undefined, renewals };
+    }),
   ];
   const saved = { ...run.saved, ...commandOf(step)?.drain?.saveBefore?.(run.context) };
   const confirmedGroup = run.confirmedGroup ?? new Map([...shown].filter(([id]) => id === step.id));

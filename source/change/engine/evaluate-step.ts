@@ -55,6 +55,9 @@ const isCoveredByGroup = (
     return now !== undefined && run.confirmedGroup?.get(id)?.same(now) === true;
   });
   if (!isAsConfirmed || step.action.kind !== 'command') return false;
+  // An override has had its question before the drain. Another question would bring another drain, without end.
+  if (run.drained.some((drain) => drain.step === step.id))
+    return unresolvedChecks(run, step, checks).length === 0;
   return checks.every(
     (result) => needsNoAnswer(result) || (result.level === 'warn' && isAccepted(run, step, result)),
   );

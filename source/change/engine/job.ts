@@ -1,5 +1,6 @@
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import type { Outcome } from '../../remote/command.ts';
+import { type Outcome, succeeded } from '../../remote/command.ts';
+import { EXIT_UNLINKED } from '../../remote/hooks.ts';
 import { jobCommand, outcomeOfPart } from '../../remote/job.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { HostCommand } from '../steps/action.ts';
@@ -59,17 +60,22 @@ const lostWithRecord = (because: string): Outcome => ({
 
 /**
  * Returns how a job has ended the command of this later step. Null if the step is still to be sent: the job didn't get
- * to it, or this is a retry, or the job has left some names to the console, which knows the other hosts.
+ * to it, or this is a retry, or the job has left some names to the console, which knows the other hosts. The same
+ * holds while a host waits for a link, for which the step's checks wait without a limit.
  */
 export function outcomeFromJob(run: Run, step: Step, context: CheckContext): Outcome | null {
   const { id, job, isRestore } = step;
   if (job === undefined || job.steps[0] === id || run.sent.has(id)) return null;
-  const [outcome] = stepHosts(step).flatMap((on) => {
+  const outcomes = stepHosts(step).flatMap((on) => {
     const noRecord = run.sent.has(job.steps[0] ?? '') && whyNoJobRecord(context, on);
     if (noRecord) return lostWithRecord(noRecord);
     const part = hasReachedStart(context, on, job) ? findJobPart(context, on, job, id) : undefined;
     return (part && outcomeOfPart(part)) ?? [];
   });
+  const awaitsLink = (one: Outcome) =>
+    step.isAfterStart && one.kind === 'exited' && one.code === EXIT_UNLINKED;
+  const [outcome] = outcomes;
+  if (outcomes.some(awaitsLink) && outcomes.every((one) => awaitsLink(one) || succeeded(one))) return null;
   return outcome && (!isRestore || isAlreadyDone(step, context)) ? outcome : null;
 }
 

@@ -84,6 +84,8 @@ export type StepPhase =
         readonly isInterrupted?: true;
       };
       readonly leaving?: Leaving;
+      /** Set while a person has a host put back that was held: the phase to return to. */
+      readonly returnTo?: StepPhase;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
   | (CheckedPhase<'uncertain'> & { readonly why: Message })
@@ -123,6 +125,16 @@ export type LockState =
   | { readonly kind: 'suspended'; readonly why: string; readonly since?: Millis }
   | { readonly kind: 'lost'; readonly why: string };
 
+type SentDrain = DrainCommand & {
+  /** The id of the step whose confirmation has begun it. */
+  readonly step: string;
+  readonly isRepeated: boolean;
+  /** How often it has run again since the last confirmation. */
+  readonly renewals: number;
+  /** Set if it must run again before the stop. */
+  readonly isStale?: true;
+};
+
 /** The state of a change in progress. It is immutable: `transition` returns the next state. */
 export type Run = {
   readonly id: string;
@@ -145,7 +157,7 @@ export type Run = {
   /** The ids of the steps whose command may have run. */
   readonly sent: ReadonlySet<string>;
   /** The drains that this session has sent, and that neither a stop nor after-start has followed. */
-  readonly drained: readonly (DrainCommand & { readonly isRepeated: boolean })[];
+  readonly drained: readonly SentDrain[];
   /** Those of this session. */
   readonly jointOutages?: readonly JointOutage[];
   /** When a person confirmed each manual step in this session, by step id. */

@@ -38,17 +38,19 @@ export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): 
 
 /**
  * Whether all hosts of the step were read, and its traffic was tested, at or after `since`. A failed reading
- * counts.
+ * counts. With `only`, just these hosts matter.
  */
 export const areHostsReadSince = (
   step: Step,
   { readings, traffic }: CheckContext,
   since: Millis,
-  hosts = hostsToRead(step),
+  only?: readonly HostAddress[],
 ): boolean => {
   const isTrafficTested = traffic?.step === step.id && traffic.at >= since;
-  if (trafficOf(step) !== undefined && !isTrafficTested) return false;
-  return hosts.every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
+  if (!only && trafficOf(step) !== undefined && !isTrafficTested) return false;
+  return (only ?? hostsToRead(step)).every(
+    (host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since,
+  );
 };
 
 /**

@@ -4,20 +4,22 @@ import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type HostAddress, overrideWord } from '../../host/inventory.ts';
+import { PUT_BACK } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { waiveApplications } from '../applications/wait.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import { acceptedText, needsNoAnswer } from '../checks/result.ts';
+import { type AwaitedResult, acceptedText, needsNoAnswer } from '../checks/result.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { watchEffects } from './after-start.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
-import { onHookOutcome, withPutBackFirst } from './drain.ts';
+import { onHookOutcome, withPutBackFirst, withStaleDrains } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
 import { returnFromFallback } from './fallback.ts';
+import { heldHosts, onPutBackOutcome, putBackAnyway } from './held-hosts.ts';
 import { interruptDrains, onHookEnded, withJointOutageBegun, withJointOutageEnded } from './joint-outage.ts';
 import { onWorkDone } from './maintenance.ts';
 import { withObservedMisses } from './missed-restart.ts';
@@ -217,9 +219,11 @@ const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], n
 
 /** Records the decision to go on without some applications. The next turn is then confirmed by itself. */
 const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, now: Millis): RunUpdate => {
-  const results = waivableResults(before).filter(({ awaited }) =>
-    applications.some((chosen) => isSameApplication(chosen, awaited)),
-  );
+  const isChosen = ({ awaited }: AwaitedResult) =>
+    applications.some((chosen) => isSameApplication(chosen, awaited));
+  const held = heldHosts(before).filter(({ result }) => isChosen(result));
+  const results =
+    held.length > 0 ? held.map(({ result }) => result) : waivableResults(before).filter(isChosen);
   if (results.length === 0 || before.lock.kind !== 'held') return ignoreEvent(before);
   const saved = {
     ...before.saved,
@@ -229,18 +233,19 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
     ),
   };
   const run = { ...before, saved, confirmedGroup: null, waivedAt: [...(before.waivedAt ?? []), step.id] };
-  const reason = msg`${joinMessages(results.map(({ because }) => because))} A person decided to go on without ${results.length === 1 ? 'it' : 'them'}.`;
+  const them = results.length === 1 ? 'it' : 'them';
+  const decision = held.length > 0 ? `put ${them} back anyway` : `go on without ${them}`;
+  const reason = msg`${joinMessages(results.map(({ because }) => because))} A person decided to ${decision}.`;
   const entry = {
     kind: 'acknowledged',
     step: step.id,
-    check: 'applications-back',
+    check: held.length > 0 ? PUT_BACK : 'applications-back',
     reason: render(reason),
     parts: entryParts({ reason }),
   } as const;
-  if (run.phases[run.at]?.phase === 'failed') {
-    const [entered, effects] = enterStep(run, now);
-    return withEffects(entered, journalEffect(entry), ...effects);
-  }
+  const hasFailed = run.phases[run.at]?.phase === 'failed';
+  const begun = putBackAnyway(run, step, held, now) ?? (hasFailed && enterStep(run, now));
+  if (begun) return withEffects(begun[0], journalEffect(entry), ...begun[1]);
   const rebuilt = currentStep(run) ?? step;
   const [after, effects] = logAndRecheck(run, rebuilt, entry, now);
   const isStillAtStep = after.ended === null && after.at === run.at;
@@ -291,7 +296,7 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
     case 'outcome':
       return onOutcome(run, step, event, now);
     case 'hook-outcome':
-      return onHookOutcome(run, step, event, now);
+      return onPutBackOutcome(run, step, event, now) ?? onHookOutcome(run, step, event, now);
     case 'hook-ended':
       return onHookEnded(run, event);
     case 'stop-waiting':
@@ -332,5 +337,7 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
  * Applies an event to a run, and returns its next state and the effects to perform. A step starts only from
  * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
  */
-export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
-  withPutBackFirst(run, event, withJointOutageBegun(applyEvent(run, event, now), now), now);
+export function transition(before: Run, event: RunEvent, now: Millis): RunUpdate {
+  const run = withStaleDrains(before, now);
+  return withPutBackFirst(run, event, withJointOutageBegun(applyEvent(run, event, now), now), now);
+}

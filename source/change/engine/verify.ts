@@ -265,6 +265,7 @@ export const verifyStep = (
   const { now } = context;
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying, {
     needed: hostsToVerify(step),
+    maxTestAge: Number.POSITIVE_INFINITY,
   });
   const timeout = verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
   const hasTimedOut = now - phase.since > timeout;

@@ -34,7 +34,8 @@ export const summarizeProgress = (run: Run): Progress => {
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
   // Traffic tests are left out, except for the final check: they are no work that somebody could take over.
   const tasks = buildTasks(run).filter(
-    ({ steps: [first] }) => !first || !trafficOf(first) || first.id === FINAL_CHECK_ID,
+    ({ steps: [first] }) =>
+      first?.action.kind !== 'check-only' || !trafficOf(first) || first.id === FINAL_CHECK_ID,
   );
 
   const titles = (state: keyof Progress) => {

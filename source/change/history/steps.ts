@@ -6,7 +6,7 @@ import {
   replaceHost,
   uniqueMessages,
 } from '../../base/text/message.ts';
-import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
+import { type Confirmation, type JournalEntry, PUT_BACK } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID, WORK_STEP_ID } from '../steps/step.ts';
 import type { LogReader } from './log-reader.ts';
 
@@ -127,7 +127,10 @@ type StepResult = {
 /** Returns the results that these entries report, oldest first. */
 const stepResults = (entries: readonly JournalEntry[], reader: LogReader): readonly StepResult[] => {
   const results: StepResult[] = [];
-  for (const entry of entries) {
+  for (const [index, entry] of entries.entries()) {
+    // A host that a person has put back leaves its step as it was.
+    const decision = entries.findLast(({ kind }, at) => at < index && kind !== 'intent');
+    if (entry.kind === 'intent' && decision?.kind === 'acknowledged' && decision.check === PUT_BACK) continue;
     const result = entryResult(entry, reader);
     if (result && 'step' in entry) results.push({ ...result, entry, step: entry.step, at: entry.at });
   }

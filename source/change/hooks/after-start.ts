@@ -1,6 +1,7 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { knownValue } from '../../host/facts/known.ts';
+import type { HookRun } from '../../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { afterStartCommand } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
@@ -9,12 +10,20 @@ import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
 import { hostAddresses, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
-import { type ChangeScope, finishesAlone, startOf, type Turn, turnHosts } from '../steps/turn.ts';
+import {
+  type ChangeScope,
+  finishesAlone,
+  isMaintenance,
+  startOf,
+  type Turn,
+  turnHosts,
+} from '../steps/turn.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { whyUnfit } from './checks.ts';
 import { savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
 import { describeFailure } from './failure.ts';
+import { needsLink, whyBusy, whyUnlinked, whyUntested } from './held-back.ts';
 import { canRun, findHook, hooksOn, occasionOf, plannedHosts } from './state.ts';
 
 const nothingIsOwed = (ids: readonly HostAddress[]): Check =>
@@ -31,6 +40,12 @@ const nothingIsOwed = (ids: readonly HostAddress[]): Check =>
         return debt && msg`The hook after-start has yet to pass on ${hostRef(id)}.`;
       }),
   );
+
+/** Returns the last attempt of after-start, if that has failed. A wait for a link is no failure. */
+function failureOf(context: CheckContext, id: HostAddress): HookRun | null {
+  const failure = hooksOn(context, id)?.debt?.failure;
+  return failure && !failure.awaitsLink ? failure : null;
+}
 
 const failureOn =
   (ids: readonly HostAddress[]): Step['wait']['failFastReason'] =>
@@ -50,29 +65,48 @@ export const hostsWithAfterStart = (turn: Turn, { hosts, saved }: ChangeScope): 
   return hosts.filter(({ address }) => ids.includes(address));
 };
 
-/** Returns the step that puts the hosts of a turn back into service, in the group of their start. */
+/**
+ * Returns the step that puts the hosts of a turn back into service, in the group of their start. After a maintenance it
+ * first tests the traffic with `peers`. That is no step of its own, because earlier releases must know each step id.
+ */
 export function afterStartStep(
   turn: Turn,
   change: ChangeScope,
   awaitsUnits: (id: HostAddress) => boolean,
+  peers: readonly HostAddress[] = [],
 ): Step | undefined {
   const [start, hosts] = [startOf(turn), hostsWithAfterStart(turn, change)];
   if (start === undefined || hosts.length === 0) return undefined;
   const ids = hostAddresses(hosts);
   const occasion = occasionOf(turn, change);
   const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
-  const hasFailed = (id: HostAddress, context: CheckContext) => Boolean(hooksOn(context, id)?.debt?.failure);
+  const hasFailed = (id: HostAddress, context: CheckContext) => failureOf(context, id) !== null;
+  const commandFor = (id: HostAddress, context: CheckContext, withUnits: boolean) =>
+    afterStartCommand(requireHost(hosts, id), occasion, {
+      awaitsUnits: withUnits,
+      needsLink: needsLink(context, id, change),
+    });
   // Whoever tries again has been told of a unit that is down.
   const command = (host: HostConfig, context: CheckContext) => ({
-    ...afterStartCommand(host, occasion, {
-      awaitsUnits: awaitsUnits(host.address) && !hasFailed(host.address, context),
-    }),
+    ...commandFor(host.address, context, awaitsUnits(host.address) && !hasFailed(host.address, context)),
     brief: { does: 'The hook after-start runs once weave is back.' },
   });
   const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
   const { on, group } = start;
+  const stepId = `hook-after-${start.id}`;
+  const traffic = on !== null && isMaintenance(turn) ? { hosts: peers, only: on } : undefined;
+  const whyHeld = (context: CheckContext, id: HostAddress) =>
+    whyUnlinked(context, id, change) ??
+    (context.traffic?.step === stepId ? whyUntested(context, id, change) : null);
+  const held = (context: CheckContext) =>
+    ids.flatMap((id) => {
+      const result = whyHeld(context, id);
+      if (result === null) return [];
+      const anyway = { awaitsUnits: false, needsLink: false };
+      return { on: id, result, command: afterStartCommand(requireHost(hosts, id), occasion, anyway) };
+    });
   return step({
-    id: `hook-after-${start.id}`,
+    id: stepId,
     title: titleFor(ids),
     label: 'run after-start',
     why: `It puts the host back into service, and may take up to ${TIME_LIMIT}.`,
@@ -93,12 +127,17 @@ export function afterStartStep(
           isPaid(id, context) ? null : whyUnfit(context, id, 'after-start'),
         ),
       ),
+      checkOn(ids, 'can-serve', msg`The network of ${listHosts(ids)} is back`, (context) =>
+        checkFactsOfEach(context, ids, (_, id) => whyBusy(context, id) ?? whyHeld(context, id)),
+      ),
     ],
     action: {
       ...(on === null
         ? parallelAction(hosts, command, { retry: { isDone: isPaid, title: titleFor } })
         : commandAction((context) => command(requireHost(hosts, on), context))),
-      inJob: (id) => afterStartCommand(requireHost(hosts, id), occasion, { awaitsUnits: awaitsUnits(id) }),
+      inJob: (id, context) => commandFor(id, context, awaitsUnits(id)),
+      held,
+      traffic,
       alsoConfirmed: (context) => ids.map((id) => findHook(context, id, 'after-start')?.digest),
     },
     postconditions: [nothingIsOwed(ids)],

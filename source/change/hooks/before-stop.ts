@@ -28,6 +28,7 @@ import {
   receivingHosts,
   requireHost,
   type Step,
+  stepCommands,
 } from '../steps/step.ts';
 import {
   type ChangeScope,
@@ -41,6 +42,7 @@ import { canDrain } from './checks.ts';
 import { saveDebts, savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
 import { describeFailure } from './failure.ts';
+import { needsLink, saveLinkNeeds } from './held-back.ts';
 import { activeHosts, awaitedHook, awaitsStop, findHook, hooksOn, mayRunWeave, occasionOf } from './state.ts';
 import { warnOfUnplannedHooks } from './warnings.ts';
 
@@ -80,17 +82,22 @@ function findFailure(outcomes: readonly HostOutcome[]): HookFailure | null {
   };
 }
 
+const saveDebtors = (context: CheckContext, ids: readonly HostAddress[], change: ChangeScope) => ({
+  ...saveDebts(context.saved, ids),
+  ...saveLinkNeeds(context, ids, change),
+});
+
 const drainOf = (step: Step, turn: Turn, change: ChangeScope): Drain => ({
   commands: (context) =>
     receivingHosts(step, context).flatMap((on) => {
-      const hooks = confirmedHooks(context, on);
+      const hooks = { ...confirmedHooks(context, on), needsLink: needsLink(context, on, change) };
       if (hooks.beforeStop === undefined) return [];
       const given = [requireHost(change.hosts, on), occasionOf(turn, change), hooks] as const;
       return { on, command: drainCommand(...given), putBack: putBackCommand(...given) };
     }),
   holds: (context, id) => awaitsStop(context, id, change.id),
   failure: findFailure,
-  saveBefore: (context) => saveDebts(context.saved, hostsWith('after-start', turn, change)),
+  saveBefore: (context) => saveDebtors(context, hostsWith('after-start', turn, change), change),
 });
 
 /** Returns the action with before-stop in front of its commands, as a person would paste them. */
@@ -99,7 +106,7 @@ function withDrainShown(action: CommandAction, step: Step, turn: Turn, change: C
   return withShownCommands(action, step.on, ({ on, command: { says, does } }, context) => {
     const { beforeStop, afterStart } = confirmedHooks(context, on);
     const isShownEarlier = disable && disable.id !== step.id && !isAlreadyDone(disable, context);
-    if (beforeStop === undefined || isShownEarlier || awaitsStop(context, on, change.id)) return {};
+    if (beforeStop === undefined || isShownEarlier) return {};
     const sequel = afterStart === undefined ? '' : ', and after-start runs';
     const note = `If before-stop fails or takes over ${TIME_LIMIT}, weave is left alone${sequel}.`;
     // The question of a host that starts again names after-start anyway.
@@ -127,6 +134,12 @@ export function withDrain(given: Step, turn: Turn, change: ChangeScope): Step {
     action: {
       ...withDrainShown(action, step, turn, change),
       drain: drainOf(step, turn, change),
+      // The log has the drain as a command of its own.
+      saveOnHost: ({ on, command }, context) => {
+        const { says, does } = stepCommands(given, context).find((one) => one.on === on)?.command ?? command;
+        const alone = { ...command, says, does };
+        return action.saveOnHost?.({ on, command: alone }, context) ?? alone;
+      },
       unchanged: [...(action.unchanged ?? []), EXIT_NOT_DRAINED],
       alsoConfirmed: (context) => ids.map((id) => confirmedHooks(context, id)),
     },
@@ -150,7 +163,7 @@ export function isConfirmedHook(context: CheckContext, id: HostAddress): boolean
 function withAfterStartAnnounced(stop: Step, id: HostAddress): Step {
   const action = commandOf(stop);
   if (action === undefined) return stop;
-  const note = 'Once weave, its units and its names are back, after-start runs without another question.';
+  const note = 'Once its traffic test has passed, after-start runs without another question.';
   const shown = withShownCommands(action, id, ({ command: { does } }, context) =>
     findHook(context, id, 'after-start') ? { does: does ? msg`${does} ${note}` : note } : {},
   );
@@ -172,11 +185,15 @@ export function withAfterStartDebt(step: Step, turn: Turn, change: ChangeScope):
   const saveOnHost: CommandAction['saveOnHost'] = (sent, context) => {
     const inner = action.saveOnHost?.(sent, context) ?? sent.command;
     if (!ids.includes(sent.on)) return inner;
-    const hooks = { ...confirmedHooks(context, sent.on), ...(!needsDrain && { beforeStop: undefined }) };
+    const hooks = {
+      ...confirmedHooks(context, sent.on),
+      ...(!needsDrain && { beforeStop: undefined }),
+      needsLink: needsLink(context, sent.on, change),
+    };
     return withHooksAround(requireHost(change.hosts, sent.on), occasionOf(turn, change), hooks, fate, inner);
   };
-  const owing = alsoSavingBefore({ ...step, action: { ...action, saveOnHost } }, ({ saved }) =>
-    saveDebts(saved, debtors),
+  const owing = alsoSavingBefore({ ...step, action: { ...action, saveOnHost } }, (context) =>
+    saveDebtors(context, debtors, change),
   );
   if (fate === 'leaves') return alsoSaving(owing, (context) => savePayments(context, debtors));
   const [debtor] = debtors;

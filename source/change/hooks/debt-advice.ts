@@ -19,8 +19,9 @@ export function debtAdvice(host: HostConfig, debt: Partial<Debt>) {
     };
   const mending = describeFlaws(address, { name: 'after-start', flaws });
   const obstacle = flaws.length > 0 ? msg`${mending.text} ` : '';
+  const link = debt.failure?.awaitsLink ? ', and if the host is to serve without a link' : '';
   return {
-    text: msg`${obstacle}While weave runs on ${hostRef(address)}, run there:`,
+    text: msg`${obstacle}While weave runs on ${hostRef(address)}${link}, run there:`,
     commands: [...mending.commands, payDebtLine(host, { kind, id, turn })],
   };
 }

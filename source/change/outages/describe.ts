@@ -83,7 +83,7 @@ export const describeOpenOutages = (outages: readonly LoggedOutage[]): readonly 
     const [first] = same;
     const commands = [first.startCommand, first.unitsCommand].flatMap((command) => command ?? []);
     const hook = first.hookCommand
-      ? msg`It stays out of service until its hook after-start has passed. Once its units are back:${commandLines([first.hookCommand])}`
+      ? msg`It stays out of service until its hook after-start has passed. Once its units and a link are back:${commandLines([first.hookCommand])}`
       : '';
     return msg`${describeOpenState(same)} ${startAdvice(first)}${commandLines(commands)}${hook}`;
   });

@@ -5,7 +5,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Command, Outcome } from '../../remote/command.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
+import type { AwaitedApplication, AwaitedResult, CheckRecord } from '../checks/result.ts';
 import type { SavedState } from '../saved-state.ts';
 
 // Defines the action of a step (see `step.ts`): a command on one or several hosts, manual work by the operator, or
@@ -19,6 +19,9 @@ export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome 
 
 /** The command that drains a host, and the one that takes that back. */
 export type DrainCommand = HostCommand & { readonly putBack: Command<'changes'> };
+
+/** A host that stays out of service because of `result`, with the command that puts it back anyway. */
+export type HeldHost = HostCommand & { readonly result: AwaitedResult };
 
 /** Why the hooks of a drain, or of its end, have not passed. */
 export type HookFailure = {
@@ -73,6 +76,10 @@ export type CommandAction = {
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
   readonly drain?: Drain;
+  /** Set for after-start: returns the hosts that can't serve yet. See `engine/held-hosts.ts`. */
+  readonly held?: (context: CheckContext) => readonly HeldHost[];
+  /** The test that the step's preconditions judge. */
+  readonly traffic?: StepTraffic;
   /** Returns what must stay the same besides the command for a confirmation to hold, as data that JSON can hold. */
   readonly alsoConfirmed?: (context: CheckContext) => unknown;
   /** A sentence that is shown once above the command, whatever its hosts. */

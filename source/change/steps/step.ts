@@ -182,7 +182,7 @@ export const completesStart = (step?: Step): boolean => Boolean(step?.isRestore 
 export const stepDiff = (step: Step, context: CheckContext) => commandOf(step)?.file?.diff?.(context);
 
 /** Returns the traffic test of a step, if it has one. */
-export const trafficOf = ({ action }: Step) => (action.kind === 'check-only' ? action.traffic : undefined);
+export const trafficOf = ({ action }: Step) => (action.kind === 'human' ? undefined : action.traffic);
 
 /** Runs the checks that prove a step's result. The absence of its own host excuses none of them. */
 export const runPostconditions = ({ postconditions, on }: Step, context: CheckContext) =>

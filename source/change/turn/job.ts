@@ -1,7 +1,7 @@
 import { EXIT_JOB_NOT_BEGUN } from '../../remote/job.ts';
 import { readsOn } from '../checks/check.ts';
 import { alsoReading, commandOf, type Job, type Step, stepHosts } from '../steps/step.ts';
-import { finishesAlone, startOf, type Turn } from '../steps/turn.ts';
+import { finishesAlone, isMaintenance, startOf, type Turn } from '../steps/turn.ts';
 import { describeJobFailure, jobHasEnded, stoppedByJob } from './job-record.ts';
 import type { Scope } from './scope.ts';
 
@@ -14,8 +14,9 @@ type Completion = { readonly restore?: Step; readonly afterStart?: Step };
 function jobOf(turn: Turn, { restore, afterStart }: Completion, { id, beside = [] }: Scope): Job | null {
   const start = startOf(turn);
   if (start === undefined) return null;
-  // In a lockstep, no hook may delay the start of another host.
-  const later = start.group ? [restore, beside.length > 1 ? undefined : afterStart] : [];
+  // In a lockstep, no hook may delay the start of another host. After a maintenance, it follows a traffic test.
+  const needsConsole = beside.length > 1 || isMaintenance(turn);
+  const later = start.group ? [restore, needsConsole ? undefined : afterStart] : [];
   const earlier = finishesAlone(turn) && turn.start ? [turn.stop, ...(turn.work ?? [])] : [];
   const steps = [...earlier, start, ...later].flatMap((step) => step?.id ?? []);
   return finishesAlone(turn) || steps.length > 1 ? { change: id, steps, start: start.id } : null;

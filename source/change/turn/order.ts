@@ -1,8 +1,4 @@
-import {
-  containersStep,
-  withContainersStepPlanned,
-  withWaitForContainers,
-} from '../applications/left-behind.ts';
+import { containersStep, withContainersStepPlanned } from '../applications/left-behind.ts';
 import { lateRestoreSteps, restoreAfter, withRestoreData } from '../applications/steps.ts';
 import { restoresUnits } from '../applications/stopped-units.ts';
 import { withApplicationBaseline } from '../applications/watch.ts';
@@ -42,8 +38,7 @@ function stagesOf(declared: Turn, scope: Scope): readonly (readonly Step[])[] {
     turn.start && withContainersStepPlanned(withAfterStartDebt(turn.start, turn, scope), turn, scope);
   const restore = restoreAfter(turn, scope);
   const containers = containersStep(turn, scope);
-  const afterUnits = afterStartStep(turn, scope, (id) => restoresUnits(scope.saved, id));
-  const afterStart = withWaitForContainers(afterUnits, turn);
+  const afterStart = afterStartStep(turn, scope, (id) => restoresUnits(scope.saved, id), scope.traffic.after);
 
   const covered = coveredByStop(turn, [restore, containers]);
   const stages = [

@@ -137,7 +137,7 @@ const waive = (current: StepKeyContext) => {
     const next = choices[(at + 1) % choices.length] ?? [];
     return {
       about: describeWaiving(run, applications).map((text) => renderForRun(run, text)),
-      prompt: 'go on',
+      prompt: applications[0]?.holdsHost ? 'put back' : 'go on',
       yes: true,
       decides: true,
       ...(choices.length > 1 && {

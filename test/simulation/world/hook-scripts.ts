@@ -22,6 +22,8 @@ export const hookState = memoize((_: Machine) => ({
   lease: (): string | undefined => undefined,
   /** Whether the machine's application answers. */
   serves: (): boolean => true,
+  /** Begins work under the flock of the fence. Returns false if a command has that. */
+  runAlone: (work: () => Promise<unknown>): boolean => Boolean(work()),
   /** What follows on the input of the drain that runs. */
   laterInput: undefined as Promise<string> | undefined,
 }));
@@ -73,17 +75,54 @@ function settle({ files }: Machine, args: readonly string[], ended: Result): Res
   return ended;
 }
 
+/** Returns the reason that names what keeps after-start from running, or null. */
+type Look = (machine: Machine, args: readonly string[]) => string | null;
+
+const UNLINKED = 'hook-unlinked';
+
+const whyUnlinked: Look = ({ host }, args) => {
+  const weaver = runningWeaver(host);
+  const hasLink = weaver && !weaver.hung && [...weaver.ends].some(({ link }) => link.established);
+  return args[6] === 'alone' || hasLink ? null : UNLINKED;
+};
+
+const mayStillCome = (why: string | null) => why === UNLINKED || why?.startsWith('hook-late');
+
+/** Models `settle_or_wait`. */
+async function settleOrWait(machine: Machine, args: readonly string[], look: Look): Promise<Result> {
+  const { files, world, host } = machine;
+  const { bootId } = host;
+  const runIfBack = async (why: string | null) =>
+    settle(
+      machine,
+      args,
+      why
+        ? result(why === UNLINKED ? 75 : 1, reason('hook-begins after-start') + reason(why))
+        : await runHook(machine, 'after-start'),
+    );
+  const first = look(machine, args);
+  const ended = await runIfBack(first);
+  const debt = files.read(OWED);
+  const watch = () => {
+    if (!host.up || host.bootId !== bootId || files.read(OWED) !== debt) return;
+    const why = look(machine, args);
+    if (mayStillCome(why) || !hookState(machine).runAlone(() => runIfBack(why))) world.after(2_000, watch);
+  };
+  if (mayStillCome(first)) world.after(2_000, watch);
+  return ended;
+}
+
 async function putBack(machine: Machine, args: readonly string[]): Promise<Result> {
   machine.files.remove(DRAINED);
-  return machine.files.has(OWED) ? settle(machine, args, await runHook(machine, 'after-start')) : result(0);
+  return machine.files.has(OWED) ? settleOrWait(machine, args, whyUnlinked) : result(0);
 }
 
 function owe({ files }: Machine, args: readonly string[]): void {
-  if (args[5] !== '-') files.write(OWED, `${args[2]}\n`, 0o600);
+  if (args[8] !== '-') files.write(OWED, `${args[2]}\n`, 0o600);
 }
 
 async function drain(machine: Machine, args: readonly string[]): Promise<Result> {
-  if (args[4] !== digestOf(machine, 'before-stop')) return result(78, reason('hook-changed before-stop'));
+  if (args[7] !== digestOf(machine, 'before-stop')) return result(78, reason('hook-changed before-stop'));
   owe(machine, args);
   const ended = await runHook(machine, 'before-stop');
   return ended.code === 1 ? result(78, ended.stdout + (await putBack(machine, args)).stdout) : ended;
@@ -102,10 +141,10 @@ export async function runAround(
   const wasDrained = files.read(DRAINED)?.startsWith(waitingMark(machine, args));
   if (wasDrained)
     files.write(DRAINED, `${changeIn(args)} stopped ${Math.floor(world.wallAt(world.now) / 1000)}\n`, 0o600);
-  else if (args[4] === '-') owe(machine, args);
+  else if (args[7] === '-') owe(machine, args);
   else return result(78, reason('hook-undrained'));
   const ended = await inner();
-  if (ended.code === 0 && args[6] === 'leaves') for (const path of [OWED, DRAINED]) files.remove(path);
+  if (ended.code === 0 && args[9] === 'leaves') for (const path of [OWED, DRAINED]) files.remove(path);
   if (wasDrained && [75, 78].includes(ended.code)) await putBack(machine, args);
   return ended;
 }
@@ -114,51 +153,35 @@ export async function runAround(
 function whyNotBack(machine: Machine, args: readonly string[]): string | null {
   const { files, services, host, unit } = machine;
   if (runningWeaver(host) === null) return `hook-${unit.active === 'failed' ? 'early' : 'late'} weave`;
-  const started = args[8] === 'with-units' ? linesOf(files.read(`${args[0]}/units`)) : [];
+  const started = args[10] === 'with-units' ? linesOf(files.read(`${args[0]}/units`)) : [];
   for (const one of services.filter(({ unit }) =>
     started.some((line) => line.startsWith(`started ${unit}`)),
   )) {
     if (activeStateOf(one) === 'activating') return `hook-late ${one.unit}`;
     if (one.state === 'failed') return `hook-early ${one.unit}`;
   }
-  return null;
+  return whyUnlinked(machine, args);
 }
 
 async function runAfterStart(machine: Machine, args: readonly string[]): Promise<Result> {
-  const { files, world, host } = machine;
+  const { world, host } = machine;
   const { bootId } = host;
-  const isAlive = () => host.up && host.bootId === bootId;
-  const isLate = () => whyNotBack(machine, args)?.startsWith('hook-late');
-  const runIfBack = async () => {
+  const deadline = world.now + Number(args[7]) * 1000;
+  for (let linkTime = Number(args[8]); world.now < deadline; ) {
     const why = whyNotBack(machine, args);
-    return settle(
-      machine,
-      args,
-      why
-        ? result(1, reason('hook-begins after-start') + reason(why))
-        : await runHook(machine, 'after-start'),
-    );
-  };
-  const deadline = world.now + Number(args[4]) * 1000;
-  while (isAlive() && isLate() && world.now < deadline) await machine.sleep(1_000);
-  if (!isAlive()) return result(137);
-  const waitsOn = isLate();
-  const ended = await runIfBack();
-  const debt = files.read(OWED);
-  const watch = () => {
-    if (!isAlive() || files.read(OWED) !== debt) return;
-    if (isLate()) world.after(2_000, watch);
-    else void runIfBack();
-  };
-  if (waitsOn) world.after(2_000, watch);
-  return ended;
+    if (!mayStillCome(why) || (why === UNLINKED && linkTime-- === 0)) break;
+    await machine.sleep(1_000);
+    if (!host.up || host.bootId !== bootId) return result(137);
+  }
+  return settleOrWait(machine, args, whyNotBack);
 }
 
 export const hookScripts: Readonly<Record<string, Script>> = {
-  'hook-put-back': (machine, args) =>
-    machine.files.read(DRAINED)?.startsWith(`${changeIn(args)} waiting `)
-      ? putBack(machine, args)
-      : result(0),
+  'hook-put-back': (machine, args) => {
+    const isNoted = (state: string) => machine.files.read(DRAINED)?.startsWith(`${changeIn(args)} ${state} `);
+    const isOwed = linesOf(machine.files.read(OWED))[0] === args[2];
+    return isNoted('waiting') || (isOwed && !isNoted('stopped')) ? putBack(machine, args) : result(0);
+  },
   'hook-drain': async (machine, args) => {
     const { files, world, host } = machine;
     const { lease } = hookState(machine);
@@ -187,7 +210,9 @@ export function hookFields(machine: Machine): readonly string[] {
     ...names
       .filter((name) => modeOf(files, hookPath(name)) !== '755')
       .map((name) => `hook-flaw ${name} not-executable`),
-    ...linesOf(files.read(DRAINED)).map((line) => `hook-drained ${line}`),
+    ...linesOf(files.read(DRAINED))
+      .filter((line) => !line.includes(' waiting ') || line.includes(machine.host.bootId))
+      .map((line) => `hook-drained ${line}`),
   ];
 }
 

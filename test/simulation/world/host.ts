@@ -71,6 +71,14 @@ export class Host {
     this.address = machine.host.address;
     this.aliases = aliases;
     hookState(machine).lease = () => this.lock.lease?.token;
+    hookState(machine).runAlone = (work) => {
+      if (this.lock.running !== null) return false;
+      this.lock.running = 'hook-after-start';
+      void work().then(() => {
+        this.lock.running = null;
+      });
+      return true;
+    };
     this.managedFile = this.environmentFile;
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());

@@ -37,7 +37,7 @@ export const withoutKeeping = (call: Call): Call =>
 
 /** Returns the command that `hooks/around.sh` runs, or else the call itself. */
 export const withoutHooks = (call: Call): Call =>
-  ['stays', 'leaves'].includes(call.args[6] ?? '') ? { ...call, args: call.args.slice(9) } : call;
+  ['stays', 'leaves'].includes(call.args[9] ?? '') ? { ...call, args: call.args.slice(12) } : call;
 
 /** `onBegin` is told when the script itself begins, after all that is wrapped around it. */
 export const runCall = (

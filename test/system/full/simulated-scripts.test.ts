@@ -246,16 +246,17 @@ const changeTour = async (by: 'script' | 'model') => {
   const [beforeStop, afterStart] = readHookFacts(new ProbeFields(stdout.split('\n'))).hooks.map(
     ({ digest }) => digest,
   );
+  const needsLink = true;
   const rooted = { ...peer, layout: { root: files.root } } as HostConfig;
   const occasion = { kind: 'restart-peer', id: 'one', turn: [peer.address] };
   for (const command of [
-    drainCommand(rooted, occasion, { beforeStop: 'changed', afterStart }),
-    drainCommand(rooted, occasion, { beforeStop, afterStart }),
-    putBackCommand(rooted, occasion, { beforeStop, afterStart }),
-    withHooksAround(rooted, occasion, { beforeStop, afterStart }, 'stays', unit.unitEnable(peer)),
-    drainCommand(rooted, occasion, { beforeStop, afterStart }),
-    withHooksAround(rooted, occasion, { beforeStop, afterStart }, 'stays', unit.unitEnable(peer)),
-    afterStartCommand(rooted, occasion, { awaitsUnits: false }),
+    drainCommand(rooted, occasion, { beforeStop: 'changed', afterStart, needsLink }),
+    drainCommand(rooted, occasion, { beforeStop, afterStart, needsLink }),
+    putBackCommand(rooted, occasion, { beforeStop, afterStart, needsLink }),
+    withHooksAround(rooted, occasion, { beforeStop, afterStart, needsLink }, 'stays', unit.unitEnable(peer)),
+    drainCommand(rooted, occasion, { beforeStop, afterStart, needsLink }),
+    withHooksAround(rooted, occasion, { beforeStop, afterStart, needsLink }, 'stays', unit.unitEnable(peer)),
+    afterStartCommand(rooted, occasion, { awaitsUnits: false, needsLink }),
   ])
     await step(command);
   return seen;

@@ -11,6 +11,8 @@ import { type Command, changes, commandLine, revealInput } from '../../../source
 import {
   afterStartCommand,
   drainCommand,
+  EXIT_UNLINKED,
+  formatOccasion,
   INTERRUPT_LINE,
   putBackCommand,
   withHooksAround,
@@ -21,10 +23,15 @@ import { stubHost } from '../../support/shell/stub-host.ts';
 
 const occasion = { kind: 'restart-all', id: 'r1', turn: ['10.0.0.2', '10.0.0.3'] };
 
+const LINKED = '-> 10.0.0.3:6783         established fastdp 0a:00:00:00:00:03(h3) mtu=1376\n';
+const UNLINKED = `<- 10.0.0.3:41234        pending     none   0a:00:00:00:00:03(established )
+-> 10.0.0.4:6783         failed      connection not established in time, retry: never
+`;
+
 function openHost(beforeStop = '', afterStart = '') {
   const { folder, remove, write } = stubHost({
     'systemd-run': 'exit 1',
-    curl: 'exit 0',
+    curl: 'case $* in */status/connections) cat connections ;; esac',
     systemctl:
       'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *sysinit*) cat sysinit ;; *) echo ActiveState=active ;; esac',
   });
@@ -41,6 +48,7 @@ function openHost(beforeStop = '', afterStart = '') {
     existsSync(`${root}/${name}`) ? readFileSync(`${root}/${name}`, 'utf8').trim() : null;
   write(hookPath('before-stop'), `#!/bin/sh\nprintf 'drain ' >>calls\n${beforeStop}\n`, 0o755);
   write(hookPath('after-start'), `#!/bin/sh\nprintf 'back ' >>calls\n${afterStart}\n`, 0o755);
+  write('connections', LINKED);
   shell('chmod -R go-w etc');
   const facts = () => {
     const { stdout } =
@@ -49,7 +57,7 @@ function openHost(beforeStop = '', afterStart = '') {
     return readHookFacts(new ProbeFields(stdout.split('\n')));
   };
   const [before, after] = facts().hooks;
-  const hooks = { beforeStop: before?.digest, afterStart: after?.digest };
+  const hooks = { beforeStop: before?.digest, afterStart: after?.digest, needsLink: true };
   const run = (command: Command) => {
     const { status, stdout } = shell(commandLine(command, { sudo: false }), revealInput(command));
     return { status, runs: parseHookRuns(stdout.split('\n')) };
@@ -315,9 +323,9 @@ it('runs after-start beside a failed unit only when told to', async () => {
   run(drain);
   run(stop());
   write('units', 'change r1\nstarted shop.service\n');
-  run(afterStartCommand(peer, occasion, { awaitsUnits: true }));
+  run(afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true }));
   expect(facts().debt?.failure?.ending).toContain('shop.service is not back');
-  run(afterStartCommand(peer, occasion, { awaitsUnits: false }));
+  run(afterStartCommand(peer, occasion, { awaitsUnits: false, needsLink: true }));
   expect([read('calls'), facts().debt]).toEqual(['drain stop back', null]);
 });
 
@@ -327,13 +335,65 @@ it('runs after-start without a console once a unit is back that was slower than 
   run(stop());
   write('units', 'change r1\nstarted slow.service\n');
   write('slow', 'ActiveState=activating\n');
-  const command = afterStartCommand(peer, occasion, { awaitsUnits: true });
-  expect(run({ ...command, args: command.args.with(4, '0') }).status).toBe(1);
+  const command = afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true });
+  expect(run({ ...command, args: command.args.with(7, '0') }).status).toBe(1);
   expect(facts().debt?.failure?.ending).toContain('slow.service is still starting');
   write('slow', 'ActiveState=active\n');
   await expect
     .poll(() => [read('calls'), facts().debt], { timeout: 15_000 })
     .toEqual(['drain stop back', null]);
+});
+
+describe('a host without a link', () => {
+  it.each(['a stop', 'a drain that is called off'])(
+    'stays drained after %s, until it has one',
+    async (way) => {
+      const { run, drain, stop, write, peer, hooks, facts, read } = await openLockedHost();
+      run(drain);
+      if (way === 'a stop') run(stop());
+      write('connections', UNLINKED);
+      const afterStart = afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true });
+      const { status } = run(
+        way === 'a stop'
+          ? { ...afterStart, args: afterStart.args.with(8, '0') }
+          : putBackCommand(peer, occasion, hooks),
+      );
+      expect([status, facts().debt?.failure?.awaitsLink]).toEqual([EXIT_UNLINKED, true]);
+      expect(read('calls')).not.toContain('back');
+      write('connections', LINKED);
+      await expect
+        .poll(() => [read('calls')?.slice(-4), read('after-start-owed')], { timeout: 15_000 })
+        .toEqual(['back', null]);
+    },
+  );
+
+  it('is put back if it needs none', () => {
+    const { run, write, peer, read } = openHost();
+    write('connections', '');
+    run(afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: false }));
+    expect(read('calls')).toBe('back');
+  });
+});
+
+describe('after a reboot', () => {
+  it('the probe reports no drain of the earlier boot', async () => {
+    const { run, drain, write, facts } = await openLockedHost();
+    write('proc/sys/kernel/random/boot_id', 'first\n');
+    run(drain);
+    expect(facts().drain).toEqual({ change: 'r1', stoppedAt: null });
+    write('proc/sys/kernel/random/boot_id', 'second\n');
+    expect(facts().drain).toBeNull();
+  });
+
+  it.each([
+    ['takes back a drain that a power cut has ended', 'r1', 'back'],
+    ["leaves another change's debt alone", 'r0', null],
+  ])('the console %s', (_, id, calls) => {
+    const { run, write, peer, hooks, read } = openHost();
+    write('after-start-owed', `${formatOccasion(peer, { ...occasion, id })}\n`);
+    run(putBackCommand(peer, occasion, hooks));
+    expect(read('calls')).toBe(calls);
+  });
 });
 
 it('keeps the debt when the folder of the hooks is deleted', async () => {

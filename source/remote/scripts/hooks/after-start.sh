@@ -1,28 +1,25 @@
-# Waits until weave and the units that stopped with it are back, and then runs after-start. If one is still starting when
-# the wait ends, it fails, and leaves a shell that waits on for up to a day.
+# Waits until weave, the units that stopped with it and a link are back, and then runs after-start. If one may still come
+# when the wait ends, it fails, and leaves a shell that waits on for up to a day.
 #
-# Arguments:         those of lib/hook-setup.sh, then the longest wait in seconds, weave's unit, its control address, the
-#                    name of its container, and `with-units`, or `anyway` to wait for none.
-# Output, exit code: those of `run_hook`.
-#
-# shellcheck disable=SC2317 # `settle` calls the functions.
+# Arguments:  those of lib/hook-setup.sh, then the longest wait in seconds, that for a link, weave's unit, and
+#             `with-units`, or `anyway` to wait for none.
+# Output:     that of `run_hook`.
+# Exit codes: 0 if the hook has passed, 75 if only a link is missing, and otherwise 1.
 
 . ./lib/hook-setup.sh
-. ./lib/docker.sh
 
-deadline=$(($(date +%s) + $1)) unit=$2 control=$3 container=$4 mode=$5
+deadline=$(($(date +%s) + $1)) link_time=$2 unit=$3 mode=$4
 exec </dev/null
 
 state_of() { systemctl show -p ActiveState,Job -- "$1" </dev/null; }
 
 weave_answers() {
-  if command -v curl >/dev/null; then prefix=; else prefix="gated docker exec $container"; fi
-  $prefix curl -q -gsSf --noproxy '*' -m 10 "http://$control/ip" >/dev/null 2>&1
+  ask_weave /ip >/dev/null
   # 22 is an HTTP error, and so an answer.
   case $? in 0 | 22) ;; *) return 1 ;; esac
 }
 
-# Sets $awaited to what is not back yet, and $verdict to `back`, `late` if that may still come, or else `failed`.
+# Like `look_for_link`. $verdict may also be `late` if weave or a unit may still come, or `failed`.
 look() {
   awaited=weave verdict=late
   if ! weave_answers; then
@@ -38,38 +35,12 @@ look() {
       esac
     done <"$state/units"
   fi
-  verdict=back
+  look_for_link
 }
 
-is_late() { look; [ $verdict = late ] && [ "$(date +%s)" -lt "$deadline" ]; }
-
-run_if_back() {
-  case $verdict in
-  late) explain hook-begins after-start; refuse 1 hook-late "$awaited" ;;
-  failed) explain hook-begins after-start; refuse 1 hook-early "$awaited" ;;
-  esac
-  run_hook after-start "$seconds"
-}
-
-while is_late; do sleep 1; done
-settle run_if_back && exit
-[ $verdict = late ] || exit 1
-
-# A retry or a new drain writes the debt again, and takes it over.
-debt=$(cat -- "$state/after-start-owed")
-is_ours() { [ -f "$state/after-start-owed" ] && [ "$(cat -- "$state/after-start-owed")" = "$debt" ]; }
-
-(
-  exec >/dev/null 2>&1 3>&- 8>&-
-  deadline=$(($(date +%s) + 86400))
-  while is_ours; do
-    # The flock of lock/fence.sh keeps after-start and a stop from running side by side.
-    if ! is_late && exec 8>>"$state/lock.running" && flock -n 8; then
-      [ $verdict != late ] || verdict=failed
-      if is_ours; then echo hook-after-start >"$state/lock.running"; settle run_if_back; fi
-      break
-    fi
-    sleep 2
-  done
-) &
-exit 1
+while look; may_still_come && [ "$(date +%s)" -lt "$deadline" ]; do
+  # The console can say why a link is missing only once this command has ended.
+  [ $verdict = late ] || [ $((link_time -= 1)) -ge 0 ] || break
+  sleep 1
+done
+settle_or_wait look

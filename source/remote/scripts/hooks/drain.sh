@@ -20,7 +20,7 @@ output=$(run_hook before-stop "$seconds")
 result=$?
 printf '%s\n' "$output"
 [ $result = 0 ] || { put_back; exit 78; }
-note="$waiting $$${sysinit:+ $sysinit}"
+note="$change waiting $boot $$${sysinit:+ $sysinit}"
 keep drained "$note" || { put_back; refuse 78 job-unwritten "$state/drained"; }
 
 is_waiting() { IFS= read -r line <"$state/drained" && [ "$line" = "$note" ]; }

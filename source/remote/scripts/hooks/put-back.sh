@@ -1,9 +1,13 @@
-# Runs after-start where drain.sh has passed, but the stop was called off.
+# Runs after-start where drain.sh has begun, but the stop was called off.
 #
-# Arguments:         those of lib/hook-setup.sh.
-# Output, exit code: those of `run_hook`.
+# Arguments:          those of lib/hook-setup.sh.
+# Output, exit codes: those of after-start.sh.
 
 . ./lib/hook-setup.sh
 
-# After a stop, or once the watchdog has run, there is nothing to take back.
-case $(cat -- "$state/drained" 2>/dev/null) in "$change waiting "*) put_back ;; esac
+case $(cat -- "$state/drained" 2>/dev/null) in
+"$change stopped "*) ;;
+"$change waiting "*) put_back ;;
+# A power cut within before-stop leaves only the debt.
+*) [ "$(head -n 1 -- "$state/after-start-owed" 2>/dev/null)" != "$occasion" ] || put_back ;;
+esac

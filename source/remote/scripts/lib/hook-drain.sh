@@ -1,4 +1,4 @@
-# The start of the scripts that drain a host and stop its weave. Takes the first six arguments, and leaves the others.
+# The start of the scripts that drain a host and stop its weave. Takes the first nine arguments, and leaves the others.
 #
 # Arguments: those of lib/hook-setup.sh, then the checksums of before-stop and after-start, or `-` for one that is not
 #            to run.
@@ -9,7 +9,6 @@
 before_stop=$1 after_start=$2
 shift 2
 read_boot
-waiting="$change waiting $boot"
 
 # Whether this change has drained the host since its last boot.
 is_drained() { note=$(cat -- "$state/drained" 2>/dev/null) && [ "${note%% *}" = "$change" ] && is_drain_of_this_boot "$note"; }

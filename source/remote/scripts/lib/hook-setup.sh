@@ -1,13 +1,15 @@
-# The start of each script in hooks/. Takes the first four arguments, and leaves the others.
+# The start of each script in hooks/. Takes the first seven arguments, and leaves the others.
 #
 # Arguments: state folder, $root of lib/hook-files.sh, $occasion of lib/hook-run.sh, a hook's time limit in seconds.
+#            Then weave's control address, the name of its container, and `linked` if after-start needs a link to
+#            another peer, or else `alone`.
 # Files:     `after-start-owed` has $occasion, and then the output of a failed attempt. It is there until after-start
 #            has passed. Version 0.8.0 wrote only the id of the change into its first line.
 #            `NAME.log` has the last MiB of the output of a hook's last run.
 #            `drained` is described in lib/hook-note.sh.
 
-state=$1 root=$2 occasion=$3 seconds=$4 outputs=$1
-shift 4
+state=$1 root=$2 occasion=$3 seconds=$4 control=$5 container=$6 link_need=$7 outputs=$1
+shift 7
 change=${occasion#* }
 change=${change%% *}
 trap '' HUP PIPE
@@ -16,25 +18,9 @@ trap '' HUP PIPE
 . ./lib/keep.sh
 . ./lib/hook-files.sh
 . ./lib/hook-run.sh
+. ./lib/hook-return.sh
 
 # Lets every account see whether a debt is there. None can list the folder, or open a file in it.
 case $(ls -ld -- "$state") in
 d???------*) find "$state" -maxdepth 1 -type f -exec chmod go= {} + && chmod go+x "$state" ;;
 esac 2>/dev/null
-
-# settle COMMAND...: runs what stands for after-start. Its success ends the debt, and its failure is kept with it.
-settle() {
-  keep drained ''
-  output=$("$@" 2>&1)
-  result=$?
-  if [ $result = 0 ]; then keep after-start-owed ''; else keep after-start-owed "$occasion
-$output"; fi
-  printf '%s\n' "$output"
-  return $result
-}
-
-# Ends a drain that no stop has followed.
-put_back() {
-  keep drained ''
-  [ ! -f "$state/after-start-owed" ] || settle run_hook after-start "$seconds"
-}

@@ -19,9 +19,10 @@ emit_debt() {
 }
 
 # Prints the last drain, unless a reboot has ended it. Sets $draining_change if its stop is still to come.
-draining_change=
+# shellcheck disable=SC2034 # ready.sh reads it.
 emit_drain() {
-  read_first_line "$state_dir/drained" || return 0
+  draining_change=
+  [ -f "$state_dir/drained" ] && IFS= read -r line <"$state_dir/drained" || return 0
   case $line in *' waiting '*)
     read_boot
     is_drain_of_this_boot "$line" || return 0
