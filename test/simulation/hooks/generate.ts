@@ -6,7 +6,7 @@ import { parseSchedule, type Schedule } from '../schedule.ts';
 const ON_ALL = ['restart-all', 'restart-together', 'set-rolling', 'password', 'upgrade'];
 const ON_ONE = ['restart', 'maintain', 'remove'];
 
-/** Draws a change on peers with hooks, of which one may fail for a while. */
+/** Draws a change on peers with hooks, of which one may fail for a while, or be deleted. */
 export const generateWithHooks = (seed: number): Schedule => {
   const random = seededRandom(seed);
   const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
@@ -23,6 +23,9 @@ export const generateWithHooks = (seed: number): Schedule => {
       [`${when} ${pick('cut', 'mute')} sender ${pick('all', peer())} ${pick(1, 7, 20)}s`],
       [`${when} ${pick('reboot', 'stall')} ${peer()} 12s`],
       [`${when}+4s ${pick('restore', 'give-up')} sender`],
+      [`${when} split receiver ${pick(20, 100, 400)}s`],
+      [`${when} split receiver ${pick(20, 100)}s`, `${when} ${pick('crash', 'pause')} sender`],
+      [`seen:traffic#1 delete-after-start ${pick('h2', peer())}`],
     ),
   ];
   return parseSchedule(lines.join(';'));

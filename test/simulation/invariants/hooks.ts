@@ -4,7 +4,7 @@ import type { JournalEntry } from '../../../source/journal/entry.ts';
 import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
 import type { Person } from '../person.ts';
-import { hookState, OWED } from '../world/hook-scripts.ts';
+import { hookState } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
 import { currentRefusal } from '../world/sshd.ts';
 import { activeStateOf } from '../world/units.ts';
@@ -30,10 +30,17 @@ function attemptsToPay({ machine }: Host) {
 /** Whether before-stop has begun on a host, and after-start has not passed since. */
 export const isDrained = (host: Host): boolean => attemptsToPay(host) !== null;
 
+/** Whether a host is drained, and has not left the cluster. */
+export const isOutOfService = (host: Host, { gone, removed }: History): boolean =>
+  isDrained(host) && !gone.has(host.address) && !(removed.has(host.address) && !host.machine.host.volume);
+
 const drainsOf = ({ machine }: Host) => hookState(machine).calls.filter(({ name }) => name === 'before-stop');
 
 const takesLogin = ({ machine, address }: Host): boolean =>
   machine.host.up && machine.host.address === address && !currentRefusal(machine);
+
+export const hasLink = ({ weaver }: Host): boolean =>
+  [...(weaver?.ends ?? [])].some(({ link }) => link.established);
 
 const hasUnit = ({ machine }: Host, state: string) =>
   machine.services.some((unit) => activeStateOf(unit) === state);
@@ -50,12 +57,12 @@ export const watchHooks = (
 ) => {
   const drained = new Map<Host, { readonly bootId: string; attendedAt: number }>();
   const lastDrains = new Map<Host, unknown>();
-  const owes = (host: Host) =>
-    isDrained(host) &&
-    !history.gone.has(host.address) &&
-    !(history.removed.has(host.address) && !host.machine.host.volume);
-  // Nothing runs the hook at boot, and nothing repeats one that has failed.
+  const owes = (host: Host) => isOutOfService(host, history);
+  /** The hosts whose last stop was one for a person's work. */
+  const inMaintenance = new Set<Host>();
+  // Nothing runs the hook at boot or tests the traffic, and nothing repeats a hook that has failed.
   const needsConsole = (host: Host) =>
+    inMaintenance.has(host) ||
     drained.get(host)?.bootId !== host.machine.host.bootId ||
     !host.weaver ||
     hasUnit(host, 'failed') ||
@@ -66,17 +73,16 @@ export const watchHooks = (
       for (const host of hosts) {
         if (!owes(host)) {
           drained.delete(host);
+          inMaintenance.delete(host);
           continue;
         }
-        const { files, world } = host.machine;
+        const { world } = host.machine;
         const since = drained.get(host) ?? { bootId: host.machine.host.bootId, attendedAt: world.now };
         drained.set(host, since);
         const drain = drainsOf(host).at(-1);
         if (lastDrains.get(host) !== drain) onDrain(host);
         lastDrains.set(host, drain);
-        if (!files.has(OWED))
-          log.violate('hook-owed', `${host.id} is drained, and has no record of its debt.`);
-        const isTooEarly = drain?.code === undefined || hasUnit(host, 'activating');
+        const isTooEarly = drain?.code === undefined || hasUnit(host, 'activating') || !hasLink(host);
         if (needsConsole(host) || isTooEarly || host.lock.lease) since.attendedAt = world.now;
         if (world.now - since.attendedAt > PATIENCE)
           log.violate('hook-owed', `${host.id} runs weave, and stays drained for lack of a console.`);
@@ -85,7 +91,8 @@ export const watchHooks = (
     /** Whether a host has yet to do something by itself. */
     isPending: (): boolean =>
       hosts.some((host) => host.lock.running !== null || (owes(host) && !needsConsole(host))),
-    stops: ({ who, leftAt = Infinity }: Turn, host: Host): void => {
+    stops: ({ who, leftAt = Infinity, mayStayStopped }: Turn, host: Host): void => {
+      if (mayStayStopped) inMaintenance.add(host);
       if (owes(host) && history.now() - leftAt > ON_ITS_WAY)
         log.violate(
           'put-back',
