@@ -14,8 +14,6 @@ export const HOOK_TIME: Millis = 600_000;
 export const READY_TIME: Millis = 20_000;
 /** How long a host waits for weave and its units before after-start. */
 export const RETURN_TIME: Millis = 180_000;
-/** How much of that time it waits for a link. It then waits on in the background. */
-const LINK_TIME: Millis = 20_000;
 /** The time for a hook, and for the script around it. */
 const RUN_TIME = HOOK_TIME + 30_000;
 
@@ -56,29 +54,38 @@ export const clearDebtLine = (host: HostConfig): string => `rm -f ${typedPath(ho
 export const payDebtLine = (host: HostConfig, occasion: Occasion): string =>
   `${hookLine(host, 'after-start', occasion)} && ${clearDebtLine(host)}`;
 
-function setupArguments(host: HostConfig, occasion: Occasion, { needsLink }: LinkNeed): readonly string[] {
+const setupArguments = (host: HostConfig, occasion: Occasion): readonly string[] => [
+  host.stateDir,
+  host.layout?.root ?? '',
+  formatOccasion(host, occasion),
+  String(HOOK_TIME / 1000),
+];
+
+/** Returns weave's control address, and the name of its container. */
+function routerArguments(host: HostConfig): readonly string[] {
   const [, control = ''] = weaveSetupArguments(host);
   const { WEAVE_HTTP_ADDR = control, WEAVE_CONTAINER_NAME = 'weave' } = host.layout?.callVariables ?? {};
-  return [
-    host.stateDir,
-    host.layout?.root ?? '',
-    formatOccasion(host, occasion),
-    String(HOOK_TIME / 1000),
-    // As in `lib/weave-setup.sh`, an address that the config sets wins over that of the unit.
-    control === '127.0.0.1:6784' ? WEAVE_HTTP_ADDR : control,
-    WEAVE_CONTAINER_NAME,
-    needsLink ? 'linked' : 'alone',
-  ];
+  // As in `lib/weave-setup.sh`, an address that the config sets wins over that of the unit.
+  return [control === '127.0.0.1:6784' ? WEAVE_HTTP_ADDR : control, WEAVE_CONTAINER_NAME];
 }
+
+/** The last argument of a command whose after-start needs no link. */
+export const NEEDS_NO_LINK = 'alone';
+
+const linkArguments = (host: HostConfig, { needsLink }: LinkNeed): readonly string[] => [
+  ...routerArguments(host),
+  needsLink ? 'linked' : NEEDS_NO_LINK,
+];
 
 const drainArguments = (
   host: HostConfig,
   occasion: Occasion,
   hooks: ConfirmedHooks & LinkNeed,
 ): readonly string[] => [
-  ...setupArguments(host, occasion, hooks),
+  ...setupArguments(host, occasion),
   hooks.beforeStop ?? '-',
   hooks.afterStart ?? '-',
+  ...linkArguments(host, hooks),
 ];
 
 /** Wraps a command that stops, resets or starts weave, so that after-start is owed. With `beforeStop` it needs a drain. */
@@ -118,9 +125,15 @@ export const putBackCommand = (
   occasion: Occasion,
   hooks: ConfirmedHooks & LinkNeed,
 ): Command<'changes'> =>
-  changes('hook-put-back', scripts.hooksPutBack, setupArguments(host, occasion, hooks), RUN_TIME, {
-    says: hooks.afterStart && hookLine(host, 'after-start', occasion),
-  });
+  changes(
+    'hook-put-back',
+    scripts.hooksPutBack,
+    [...setupArguments(host, occasion), ...linkArguments(host, hooks)],
+    RUN_TIME,
+    {
+      says: hooks.afterStart && hookLine(host, 'after-start', occasion),
+    },
+  );
 
 /** Builds the command that runs after-start once weave is back, and with `awaitsUnits` its units, too. */
 export function afterStartCommand(
@@ -130,11 +143,13 @@ export function afterStartCommand(
 ): Command<'changes'> {
   const [, , , unit = ''] = weaveSetupArguments(host);
   const args = [
-    ...setupArguments(host, occasion, { needsLink }),
+    ...setupArguments(host, occasion),
     String(RETURN_TIME / 1000),
-    String(LINK_TIME / 1000),
     unit,
+    ...routerArguments(host),
     awaitsUnits ? 'with-units' : 'anyway',
+    // The plans of earlier releases have the other arguments, and must still hold.
+    ...(needsLink ? [] : [NEEDS_NO_LINK]),
   ];
   return changes('hook-after-start', scripts.hooksAfterStart, args, RETURN_TIME + RUN_TIME, {
     says: hookLine(host, 'after-start', occasion),

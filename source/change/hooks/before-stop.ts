@@ -163,7 +163,7 @@ export function isConfirmedHook(context: CheckContext, id: HostAddress): boolean
 function withAfterStartAnnounced(stop: Step, id: HostAddress): Step {
   const action = commandOf(stop);
   if (action === undefined) return stop;
-  const note = 'Once its traffic test has passed, after-start runs without another question.';
+  const note = 'Once weave, its units and its names are back, after-start runs without another question.';
   const shown = withShownCommands(action, id, ({ command: { does } }, context) =>
     findHook(context, id, 'after-start') ? { does: does ? msg`${does} ${note}` : note } : {},
   );

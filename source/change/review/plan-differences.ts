@@ -3,6 +3,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import { hasPart } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
+import { NEEDS_NO_LINK } from '../../remote/hooks.ts';
 import type { PlanContent } from './plan-schema.ts';
 import { createWarningKey } from './warning-key.ts';
 
@@ -170,6 +171,8 @@ type Detail = 'shown' | 'exact';
 function commandText(command: Step['commands'][number], detail: Detail): string | null {
   if (detail === 'shown') return command.says;
   const words = [command.script, ...command.arguments];
+  // Whether a host needs a link is decided at its stop.
+  if (command.script === 'hook-after-start' && words.at(-1) === NEEDS_NO_LINK) words.pop();
   if (command.inputFrom !== null) words.push(`< ${command.inputFrom}`);
   return words.join(' ');
 }

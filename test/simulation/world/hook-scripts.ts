@@ -4,7 +4,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { HOOK_NAMES, HOOKS_FOLDER, type HookName, hookPath } from '../../../source/host/hooks.ts';
-import { INTERRUPT_LINE } from '../../../source/remote/hooks.ts';
+import { INTERRUPT_LINE, NEEDS_NO_LINK } from '../../../source/remote/hooks.ts';
 import { modeOf } from './files.ts';
 import { linesOf, type Script, sha256 } from './programs.ts';
 import { activeStateOf } from './units.ts';
@@ -83,7 +83,7 @@ const UNLINKED = 'hook-unlinked';
 const whyUnlinked: Look = ({ host }, args) => {
   const weaver = runningWeaver(host);
   const hasLink = weaver && !weaver.hung && [...weaver.ends].some(({ link }) => link.established);
-  return args[6] === 'alone' || hasLink ? null : UNLINKED;
+  return args.slice(0, 10).includes(NEEDS_NO_LINK) || hasLink ? null : UNLINKED;
 };
 
 const mayStillCome = (why: string | null) => why === UNLINKED || why?.startsWith('hook-late');
@@ -118,11 +118,11 @@ async function putBack(machine: Machine, args: readonly string[]): Promise<Resul
 }
 
 function owe({ files }: Machine, args: readonly string[]): void {
-  if (args[8] !== '-') files.write(OWED, `${args[2]}\n`, 0o600);
+  if (args[5] !== '-') files.write(OWED, `${args[2]}\n`, 0o600);
 }
 
 async function drain(machine: Machine, args: readonly string[]): Promise<Result> {
-  if (args[7] !== digestOf(machine, 'before-stop')) return result(78, reason('hook-changed before-stop'));
+  if (args[4] !== digestOf(machine, 'before-stop')) return result(78, reason('hook-changed before-stop'));
   owe(machine, args);
   const ended = await runHook(machine, 'before-stop');
   return ended.code === 1 ? result(78, ended.stdout + (await putBack(machine, args)).stdout) : ended;
@@ -141,7 +141,7 @@ export async function runAround(
   const wasDrained = files.read(DRAINED)?.startsWith(waitingMark(machine, args));
   if (wasDrained)
     files.write(DRAINED, `${changeIn(args)} stopped ${Math.floor(world.wallAt(world.now) / 1000)}\n`, 0o600);
-  else if (args[7] === '-') owe(machine, args);
+  else if (args[4] === '-') owe(machine, args);
   else return result(78, reason('hook-undrained'));
   const ended = await inner();
   if (ended.code === 0 && args[9] === 'leaves') for (const path of [OWED, DRAINED]) files.remove(path);
@@ -153,7 +153,7 @@ export async function runAround(
 function whyNotBack(machine: Machine, args: readonly string[]): string | null {
   const { files, services, host, unit } = machine;
   if (runningWeaver(host) === null) return `hook-${unit.active === 'failed' ? 'early' : 'late'} weave`;
-  const started = args[10] === 'with-units' ? linesOf(files.read(`${args[0]}/units`)) : [];
+  const started = args[8] === 'with-units' ? linesOf(files.read(`${args[0]}/units`)) : [];
   for (const one of services.filter(({ unit }) =>
     started.some((line) => line.startsWith(`started ${unit}`)),
   )) {
@@ -166,10 +166,10 @@ function whyNotBack(machine: Machine, args: readonly string[]): string | null {
 async function runAfterStart(machine: Machine, args: readonly string[]): Promise<Result> {
   const { world, host } = machine;
   const { bootId } = host;
-  const deadline = world.now + Number(args[7]) * 1000;
-  for (let linkTime = Number(args[8]); world.now < deadline; ) {
+  const deadline = world.now + Number(args[4]) * 1000;
+  for (let linkTries = 20; world.now < deadline; ) {
     const why = whyNotBack(machine, args);
-    if (!mayStillCome(why) || (why === UNLINKED && linkTime-- === 0)) break;
+    if (!mayStillCome(why) || (why === UNLINKED && linkTries-- === 0)) break;
     await machine.sleep(1_000);
     if (!host.up || host.bootId !== bootId) return result(137);
   }

@@ -336,7 +336,7 @@ it('runs after-start without a console once a unit is back that was slower than 
   write('units', 'change r1\nstarted slow.service\n');
   write('slow', 'ActiveState=activating\n');
   const command = afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true });
-  expect(run({ ...command, args: command.args.with(7, '0') }).status).toBe(1);
+  expect(run({ ...command, args: command.args.with(4, '0') }).status).toBe(1);
   expect(facts().debt?.failure?.ending).toContain('slow.service is still starting');
   write('slow', 'ActiveState=active\n');
   await expect
@@ -355,7 +355,7 @@ describe('a host without a link', () => {
       const afterStart = afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true });
       const { status } = run(
         way === 'a stop'
-          ? { ...afterStart, args: afterStart.args.with(8, '0') }
+          ? { ...afterStart, args: afterStart.args.with(4, '0') }
           : putBackCommand(peer, occasion, hooks),
       );
       expect([status, facts().debt?.failure?.awaitsLink]).toEqual([EXIT_UNLINKED, true]);

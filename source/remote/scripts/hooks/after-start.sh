@@ -1,14 +1,14 @@
 # Waits until weave, the units that stopped with it and a link are back, and then runs after-start. If one may still come
 # when the wait ends, it fails, and leaves a shell that waits on for up to a day.
 #
-# Arguments:  those of lib/hook-setup.sh, then the longest wait in seconds, that for a link, weave's unit, and
-#             `with-units`, or `anyway` to wait for none.
+# Arguments:  those of lib/hook-setup.sh, then the longest wait in seconds, weave's unit, its control address, the
+#             name of its container, and `with-units`, or `anyway` to wait for none. Last is `alone`, if it needs no link.
 # Output:     that of `run_hook`.
 # Exit codes: 0 if the hook has passed, 75 if only a link is missing, and otherwise 1.
 
 . ./lib/hook-setup.sh
 
-deadline=$(($(date +%s) + $1)) link_time=$2 unit=$3 mode=$4
+deadline=$(($(date +%s) + $1)) unit=$2 control=$3 container=$4 mode=$5 link_need=${6-}
 exec </dev/null
 
 state_of() { systemctl show -p ActiveState,Job -- "$1" </dev/null; }
@@ -38,9 +38,10 @@ look() {
   look_for_link
 }
 
+# The console can say why a link is missing only once this command has ended.
+link_tries=20
 while look; may_still_come && [ "$(date +%s)" -lt "$deadline" ]; do
-  # The console can say why a link is missing only once this command has ended.
-  [ $verdict = late ] || [ $((link_time -= 1)) -ge 0 ] || break
+  [ $verdict = late ] || [ $((link_tries -= 1)) -ge 0 ] || break
   sleep 1
 done
 settle_or_wait look

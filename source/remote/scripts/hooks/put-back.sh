@@ -1,9 +1,11 @@
 # Runs after-start where drain.sh has begun, but the stop was called off.
 #
-# Arguments:          those of lib/hook-setup.sh.
+# Arguments:          those of lib/hook-setup.sh, then $control, $container and $link_need of lib/hook-return.sh.
 # Output, exit codes: those of after-start.sh.
 
 . ./lib/hook-setup.sh
+
+control=$1 container=$2 link_need=$3
 
 case $(cat -- "$state/drained" 2>/dev/null) in
 "$change stopped "*) ;;

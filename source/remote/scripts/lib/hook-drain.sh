@@ -1,13 +1,13 @@
 # The start of the scripts that drain a host and stop its weave. Takes the first nine arguments, and leaves the others.
 #
 # Arguments: those of lib/hook-setup.sh, then the checksums of before-stop and after-start, or `-` for one that is not
-#            to run.
+#            to run. Then $control, $container and $link_need of lib/hook-return.sh.
 
 . ./lib/hook-setup.sh
 . ./lib/hook-note.sh
 
-before_stop=$1 after_start=$2
-shift 2
+before_stop=$1 after_start=$2 control=$3 container=$4 link_need=$5
+shift 5
 read_boot
 
 # Whether this change has drained the host since its last boot.

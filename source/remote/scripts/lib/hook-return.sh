@@ -1,6 +1,7 @@
 # Puts a host back into service once it can serve.
 #
-# Needs: lib/hook-setup.sh.
+# Needs: lib/hook-setup.sh, weave's $control address and the name of its $container, and $link_need, which is `alone` if
+#        after-start needs no link to another peer.
 #
 # shellcheck disable=SC2317 # Functions are passed by name.
 

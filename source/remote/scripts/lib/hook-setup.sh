@@ -1,15 +1,13 @@
-# The start of each script in hooks/. Takes the first seven arguments, and leaves the others.
+# The start of each script in hooks/. Takes the first four arguments, and leaves the others.
 #
 # Arguments: state folder, $root of lib/hook-files.sh, $occasion of lib/hook-run.sh, a hook's time limit in seconds.
-#            Then weave's control address, the name of its container, and `linked` if after-start needs a link to
-#            another peer, or else `alone`.
 # Files:     `after-start-owed` has $occasion, and then the output of a failed attempt. It is there until after-start
 #            has passed. Version 0.8.0 wrote only the id of the change into its first line.
 #            `NAME.log` has the last MiB of the output of a hook's last run.
 #            `drained` is described in lib/hook-note.sh.
 
-state=$1 root=$2 occasion=$3 seconds=$4 control=$5 container=$6 link_need=$7 outputs=$1
-shift 7
+state=$1 root=$2 occasion=$3 seconds=$4 outputs=$1
+shift 4
 change=${occasion#* }
 change=${change%% *}
 trap '' HUP PIPE
