@@ -1,7 +1,9 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import { drainedHosts } from '../engine/drain.ts';
 import type { Run } from '../engine/run.ts';
@@ -13,10 +15,12 @@ import { type DraftPanel, line, panelAction } from './panel.ts';
 // A drain that was broken off leaves its host out of service. After a reboot, no watchdog puts it back.
 
 function describeLeftHost(run: Run, context: CheckContext, id: HostAddress): Message | null {
-  if (isUnreachable(context, id))
-    return run.drained.some(({ on }) => on === id) ? msg`${hostRef(id)} may still be drained.` : null;
+  const drain = run.drained.find(({ on }) => on === id);
+  if (isUnreachable(context, id)) return drain ? msg`${hostRef(id)} may still be drained.` : null;
   if (!owesByChange(context, id, run.id)) return null;
-  return msg`${hostRef(id)} is still drained, and stays out of service until its hook after-start runs.`;
+  const bootId = knownValue(lookUpHost(context, id).state?.lastReading?.facts.bootId);
+  const hasRebooted = bootId && drain?.bootId && bootId !== drain.bootId;
+  return msg`${hostRef(id)} ${hasRebooted ? 'has rebooted, and ' : ''}is still drained. It stays out of service until its hook after-start runs.`;
 }
 
 /** Begins the panel of a stop that has not happened with the hosts that an earlier attempt has left drained. */

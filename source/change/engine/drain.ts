@@ -1,10 +1,12 @@
 import { endSentence } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { lastErrorLine } from '../../host/reasons.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { succeeded } from '../../remote/command.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import type { DrainCommand, HookFailure, HostCommand, HostOutcome } from '../steps/action.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import { didNotRun, mergeOutcomes } from './parallel-outcome.ts';
@@ -99,15 +101,17 @@ export function startDrain(
 ): RunUpdate | null {
   const pending = pendingDrains(run, step);
   if (pending.length === 0 || run.context === null) return null;
+  const { context } = run;
   const drained = [
     ...run.drained.filter(({ on }) => !pending.some((again) => again.on === on)),
     ...pending.map((one) => {
       const last = run.drained.find(({ on }) => on === one.on);
       const renewals = last && !confirmed ? last.renewals + 1 : 0;
-      return { ...one, step: step.id, isRepeated: last !== undefined, renewals };
+      const bootId = knownValue(lookUpHost(context, one.on).facts?.bootId);
+      return { ...one, step: step.id, isRepeated: last !== undefined, renewals, bootId };
     }),
   ];
-  const saved = { ...run.saved, ...commandOf(step)?.drain?.saveBefore?.(run.context) };
+  const saved = { ...run.saved, ...commandOf(step)?.drain?.saveBefore?.(context) };
   const confirmedGroup = run.confirmedGroup ?? new Map([...shown].filter(([id]) => id === step.id));
   const hook = { name: 'before-stop', putBack: putBackCommands(drained) } as const;
   return sendHook({ ...run, drained, saved, confirmedGroup }, step, now, pending, { hook, confirmed });

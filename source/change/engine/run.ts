@@ -131,6 +131,8 @@ type SentDrain = DrainCommand & {
   readonly isRepeated: boolean;
   /** How often it has run again since the last confirmation. */
   readonly renewals: number;
+  /** The boot in which it was sent. */
+  readonly bootId?: string;
   /** Set if it must run again before the stop. */
   readonly isStale?: true;
 };

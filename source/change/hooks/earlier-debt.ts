@@ -19,6 +19,7 @@ export const captureDebt = (context: CheckContext, id: HostAddress): SavedState 
 
 /** Returns the step that runs it; none if nothing was owed. */
 export function debtSteps(on: HostAddress, change: ChangeScope): readonly Step[] {
+  // The hook follows a start, and here that was the host's boot.
   const start = step({
     id: 'boot',
     title: '',

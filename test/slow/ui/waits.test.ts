@@ -158,13 +158,17 @@ it('says that the hook of a new host may be waiting for its containers', async (
   await driven;
 });
 
-it('says that a host is still drained after a power cut in its drain', async () => {
-  const { host, console, fault, shows, pass } = await open();
+it('says that a host is still drained after a power cut in its drain, and puts it back', async () => {
+  const { host, console, fault, shows, pass, lastHook } = await open();
   installHook(host.machine, 'before-stop', 'sleep 300');
   const change = await begin(console, { kind: 'restart-peer', target: h2, reason: '' });
   await confirm(change, 'stop');
   await pass(10_000);
   await fault('reboot h2');
-  await shows(change, /h2 .*is still drained/);
+  await shows(change, /h2 has rebooted, and is still drained/);
   await golden(steadyScreen(console, change), 'still-drained');
+  await pass(20_000);
+  change.send({ kind: 'pause' });
+  await change.ended;
+  expect(lastHook()).toMatchObject({ name: 'after-start', code: 0 });
 });
