@@ -16,7 +16,7 @@ const SLOW_DRAIN: Millis = 10_000;
 /** Returns the wait for such a drain, with the ways to end it. Any other wait stays as it is. */
 export function withSlowDrains(run: Run, wait: Wait, now: Millis): Wait {
   const hosts = slowDrains(run);
-  if (hosts.length === 0) return wait;
+  if (hosts.length === 0 || run.lock.kind !== 'held') return wait;
   const text = msg`The restart waits for before-stop on ${listHosts(hosts)}, for up to ${TIME_LIMIT}.`;
   const isSlow = now - wait.since >= SLOW_DRAIN;
   return {
