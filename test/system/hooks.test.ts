@@ -263,6 +263,18 @@ describe('in simulated time', () => {
     expect(calls('h2')).toBe(TURN);
   });
 
+  it('a calm patch day asks only for the stops, and runs each hook once', async () => {
+    const { site, calls } = await open('healthy', 5);
+    const change = await start('restart-all', null, { maintenance: true });
+    for (const [at, id] of addresses(5).entries()) {
+      await confirm(change, `stop:${id}`);
+      await asked(change, `work:${id}`);
+      await site.demo.faults.run(`reboot h${at + 1}`);
+    }
+    await untilShown(change, /^done/);
+    expect(['h1', 'h2', 'h3', 'h4', 'h5'].map(calls)).toEqual(Array(5).fill(TURN));
+  });
+
   it('asks before an after-start that was edited during the maintenance', async () => {
     const { site, calls, install } = await open();
     const change = await start('restart-peer', h2, { maintenance: true });
