@@ -355,6 +355,14 @@ it.each([
     'Remove dead peer web3.a.example: done',
   ],
   [
+    'a host that returns without a link is not put back',
+    'seed 1 peers 3 spares 0; 0s hooks h2; 70s restart anna h2; ran:change#2 split receiver 100s',
+  ],
+  [
+    'a host whose after-start has vanished is not drained',
+    'seed 7 peers 3 spares 0; 0s hooks h2; 70s restart-together anna; seen:traffic#1 delete-after-start h2',
+  ],
+  [
     'a stop that is confirmed anew after a paused drain goes ahead',
     'seed 9000019 peers 3 spares 0; 0s hooks all; 1s break-after-start h2 120s; 70s maintain anna h2; ran:change#1 pause sender',
     'anna sends unit-stop to h2',
