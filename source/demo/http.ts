@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { DNS_NAMES_TEMPLATE } from '../remote/containers.ts';
 import { PROJECTION } from '../remote/report.ts';
 import { renderSummary, SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
-import { type Host, runningWeaver, type Weaver } from './world/host.ts';
+import { formatPeer, type Host, runningWeaver, type Weaver } from './world/host.ts';
 import { buildWeaveReport } from './world/report.ts';
 import { usesFastdp } from './world/transport.ts';
 import type { World } from './world/world.ts';
@@ -46,24 +46,29 @@ const listAllocations = ({ containers }: Host): string => {
   return `${JSON.stringify({ owned })}\n`;
 };
 
-const listConnections = (world: World, weaver: Weaver): string =>
-  (buildWeaveReport(world, weaver).Router.Connections ?? [])
-    .map(
-      ({ Outbound, Address, State, Info }) =>
-        `${Outbound ? '->' : '<-'} ${Address.padEnd(21)} ${State.padEnd(11)} ${Info}\n`,
-    )
+/** Returns the answer to `/status/peers`, with only this peer and its neighbours. */
+const listPeers = (weaver: Weaver): string =>
+  [weaver, ...[...weaver.ends].map(({ peer }) => peer)]
+    .flatMap((one) => [
+      `${formatPeer(one)}\n`,
+      ...[...one.ends].map(
+        ({ outbound, address, peer, link }) =>
+          `   ${outbound ? '->' : '<-'} ${address} ${formatPeer(peer)} ${link.established ? 'established' : 'pending'}\n`,
+      ),
+    ])
     .join('');
 
 /**
  * Returns a simulated weave's answer to an HTTP GET.
- * It knows `/ip`, `/status/connections`, and `/report` with the console's templates; the rest is 404.
+ * It knows `/ip`, `/status/peers`, the name in `/status`, and `/report` with the console's templates; the rest is 404.
  * Tests compare it with recorded answers of real peers.
  */
 export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
   const { pathname, searchParams } = new URL(path, 'http://weave');
   const format = searchParams.get('format') ?? '';
   if (pathname === '/ip') return { status: 200, body: listAllocations(weaver.host) };
-  if (pathname === '/status/connections') return { status: 200, body: listConnections(world, weaver) };
+  if (pathname === '/status') return { status: 200, body: `           Name: ${formatPeer(weaver)}\n` };
+  if (pathname === '/status/peers') return { status: 200, body: listPeers(weaver) };
   if (pathname === '/report' && format === DNS_NAMES_TEMPLATE)
     return { status: 200, body: listNames(world, weaver.host) };
   const print = renderersByFormat.get(format);

@@ -357,10 +357,12 @@ it.each([
   [
     'a host that returns without a link is not put back',
     'seed 1 peers 3 spares 0; 0s hooks h2; 70s restart anna h2; ran:change#2 split receiver 100s',
+    'hook-after-start with exit code 75',
   ],
   [
     'a host whose after-start has vanished is not drained',
     'seed 7 peers 3 spares 0; 0s hooks h2; 70s restart-together anna; seen:traffic#1 delete-after-start h2',
+    'goes on without the hook before-stop',
   ],
   [
     'a stop that is confirmed anew after a paused drain goes ahead',

@@ -1,12 +1,15 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { areLinked, linkedPeerNames } from '../../weave/peer-report.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { acceptedAbsentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import { trafficAsBefore } from '../checks/network/traffic.ts';
+import { answeringPeerReports } from '../checks/reports.ts';
 import { type AwaitedResult, block, type CheckResult, isBlocking } from '../checks/result.ts';
 import { isWaived } from '../decisions.ts';
 import { defineState, type SavedState, saveEach, textField } from '../saved-state.ts';
+import { hostAddresses } from '../steps/step.ts';
 import type { ChangeScope } from '../steps/turn.ts';
 import { awaitsStop, hooksOn, plannedHosts } from './state.ts';
 
@@ -18,19 +21,25 @@ const NETWORK = 'its network';
 /** `needed` or `not-needed`, as judged just before the host was drained, stopped or started. */
 const linkState = defineState({ link: textField('hook-link') });
 
-/** Whether weave on a host has a link to another peer; undefined if it doesn't answer. */
-const hasLink = (context: CheckContext, id: HostAddress): boolean | undefined =>
-  lookUpHost(context, id).report?.connections.some(({ state }) => state === 'established');
+/** Whether weave on a host has a link that the other end doesn't deny; undefined if it doesn't answer. */
+function hasLink(context: CheckContext, id: HostAddress, { hosts }: ChangeScope): boolean | undefined {
+  const { report } = lookUpHost(context, id);
+  if (report === null) return undefined;
+  const others = answeringPeerReports(context, hostAddresses(hosts)).map((other) => other.report);
+  return [...linkedPeerNames(report)].some((name) =>
+    others.every((other) => other.name !== name || areLinked(report, other)),
+  );
+}
 
 /** Whether after-start waits for a link. It doesn't where the host has served without one, or no other peer is there. */
-export function needsLink(context: CheckContext, id: HostAddress, { hosts }: ChangeScope): boolean {
+export function needsLink(context: CheckContext, id: HostAddress, change: ChangeScope): boolean {
   if (isWaived(context.saved, id, NETWORK)) return false;
-  if (hasLink(context, id)) return true;
+  if (hasLink(context, id, change)) return true;
   const { link } = linkState.read(context.saved, id);
   if (link) return link === 'needed';
-  const servesAlone = hasLink(context, id) === false && hooksOn(context, id)?.debt === null;
+  const servesAlone = hasLink(context, id, change) === false && hooksOn(context, id)?.debt === null;
   const absent = acceptedAbsentPeers(context);
-  return !servesAlone && hosts.some(({ address }) => address !== id && !absent.includes(address));
+  return !servesAlone && change.hosts.some(({ address }) => address !== id && !absent.includes(address));
 }
 
 export const saveLinkNeeds = (
@@ -63,7 +72,11 @@ export function whyUnlinked(
   id: HostAddress,
   change: ChangeScope,
 ): AwaitedResult | null {
-  if (hasLink(context, id) !== false || !mayBeHeld(context, id, change) || !needsLink(context, id, change))
+  if (
+    hasLink(context, id, change) !== false ||
+    !mayBeHeld(context, id, change) ||
+    !needsLink(context, id, change)
+  )
     return null;
   return holding(block(describeStay(context, id, 'it has a link to another peer')), id, false);
 }

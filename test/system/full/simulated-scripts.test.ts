@@ -246,11 +246,14 @@ const changeTour = async (by: 'script' | 'model') => {
   const [beforeStop, afterStart] = readHookFacts(new ProbeFields(stdout.split('\n'))).hooks.map(
     ({ digest }) => digest,
   );
-  const needsLink = true;
+  // By now the host has no link.
+  const needsLink = false;
   const rooted = { ...peer, layout: { root: files.root } } as HostConfig;
   const occasion = { kind: 'restart-peer', id: 'one', turn: [peer.address] };
   for (const command of [
     drainCommand(rooted, occasion, { beforeStop: 'changed', afterStart, needsLink }),
+    drainCommand(rooted, occasion, { beforeStop, afterStart, needsLink: true }),
+    putBackCommand(rooted, occasion, { beforeStop, afterStart, needsLink: true }),
     drainCommand(rooted, occasion, { beforeStop, afterStart, needsLink }),
     putBackCommand(rooted, occasion, { beforeStop, afterStart, needsLink }),
     withHooksAround(rooted, occasion, { beforeStop, afterStart, needsLink }, 'stays', unit.unitEnable(peer)),

@@ -23,15 +23,21 @@ import { stubHost } from '../../support/shell/stub-host.ts';
 
 const occasion = { kind: 'restart-all', id: 'r1', turn: ['10.0.0.2', '10.0.0.3'] };
 
-const LINKED = '-> 10.0.0.3:6783         established fastdp 0a:00:00:00:00:03(h3) mtu=1376\n';
-const UNLINKED = `<- 10.0.0.3:41234        pending     none   0a:00:00:00:00:03(established )
--> 10.0.0.4:6783         failed      connection not established in time, retry: never
+/** What `weave status peers` says on h2, by the state that h2 and h3 give their link. */
+const peers = (own: string, theirs: string) => `0a:00:00:00:00:02(h2)
+   -> 10.0.0.3:6783         0a:00:00:00:00:03(h3)                 ${own}
+0a:00:00:00:00:03(h3)
+   <- 10.0.0.2:41234        0a:00:00:00:00:02(h2)                 ${theirs}
+   -> 10.0.0.4:6783         0a:00:00:00:00:04(h4)                 established
+0a:00:00:00:00:04(h4)
+   <- 10.0.0.3:41234        0a:00:00:00:00:03(h3)                 established
 `;
+const LINKED = peers('established', 'established');
 
 function openHost(beforeStop = '', afterStart = '') {
   const { folder, remove, write } = stubHost({
     'systemd-run': 'exit 1',
-    curl: 'case $* in */status/connections) cat connections ;; esac',
+    curl: 'case $* in */status/peers) cat peers ;; */status) echo "  Name: 0a:00:00:00:00:02(h2)" ;; esac',
     systemctl:
       'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *sysinit*) cat sysinit ;; *) echo ActiveState=active ;; esac',
   });
@@ -48,7 +54,7 @@ function openHost(beforeStop = '', afterStart = '') {
     existsSync(`${root}/${name}`) ? readFileSync(`${root}/${name}`, 'utf8').trim() : null;
   write(hookPath('before-stop'), `#!/bin/sh\nprintf 'drain ' >>calls\n${beforeStop}\n`, 0o755);
   write(hookPath('after-start'), `#!/bin/sh\nprintf 'back ' >>calls\n${afterStart}\n`, 0o755);
-  write('connections', LINKED);
+  write('peers', LINKED);
   shell('chmod -R go-w etc');
   const facts = () => {
     const { stdout } =
@@ -345,31 +351,31 @@ it('runs after-start without a console once a unit is back that was slower than 
 });
 
 describe('a host without a link', () => {
-  it.each(['a stop', 'a drain that is called off'])(
-    'stays drained after %s, until it has one',
-    async (way) => {
-      const { run, drain, stop, write, peer, hooks, facts, read } = await openLockedHost();
-      run(drain);
-      if (way === 'a stop') run(stop());
-      write('connections', UNLINKED);
-      const afterStart = afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true });
-      const { status } = run(
-        way === 'a stop'
-          ? { ...afterStart, args: afterStart.args.with(4, '0') }
-          : putBackCommand(peer, occasion, hooks),
-      );
-      expect([status, facts().debt?.failure?.awaitsLink]).toEqual([EXIT_UNLINKED, true]);
-      expect(read('calls')).not.toContain('back');
-      write('connections', LINKED);
-      await expect
-        .poll(() => [read('calls')?.slice(-4), read('after-start-owed')], { timeout: 15_000 })
-        .toEqual(['back', null]);
-    },
-  );
+  it.each([
+    ['a stop', 'drops the UDP that comes in', peers('established', 'pending')],
+    ['a drain that is called off', 'can send no UDP', peers('pending', 'established')],
+  ])('stays drained after %s while it %s', async (way, _, unlinked) => {
+    const { run, drain, stop, write, peer, hooks, facts, read } = await openLockedHost();
+    run(drain);
+    if (way === 'a stop') run(stop());
+    write('peers', unlinked);
+    const afterStart = afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: true });
+    const { status } = run(
+      way === 'a stop'
+        ? { ...afterStart, args: afterStart.args.with(4, '0') }
+        : putBackCommand(peer, occasion, hooks),
+    );
+    expect([status, facts().debt?.failure?.awaitsLink]).toEqual([EXIT_UNLINKED, true]);
+    expect(read('calls')).not.toContain('back');
+    write('peers', LINKED);
+    await expect
+      .poll(() => [read('calls')?.slice(-4), read('after-start-owed')], { timeout: 15_000 })
+      .toEqual(['back', null]);
+  });
 
   it('is put back if it needs none', () => {
     const { run, write, peer, read } = openHost();
-    write('connections', '');
+    write('peers', '');
     run(afterStartCommand(peer, occasion, { awaitsUnits: true, needsLink: false }));
     expect(read('calls')).toBe('back');
   });

@@ -12,10 +12,22 @@ ask_weave() {
   $prefix curl -q -gsSf --noproxy '*' -m 10 "http://$control$1" 2>/dev/null </dev/null
 }
 
+# Whether both ends call a link established. A host whose firewall drops all UDP that comes in still does so itself.
+has_link() {
+  { ask_weave /status; ask_weave /status/peers; } | awk '
+    $1 == "Name:" { self = substr($2, 1, 17) }
+    /^[0-9a-f:]+[(]/ { from = substr($1, 1, 17) }
+    /^ +(->|<-) .* established$/ {
+      to = substr($3, 1, 17)
+      if (from == self && ++ends[to] == 2 || to == self && ++ends[from] == 2) found = 1
+    }
+    END { exit !found }'
+}
+
 # Sets $verdict to `back` or `unlinked`. One link is enough, since peers relay for each other.
 look_for_link() {
   awaited='its link' verdict=back
-  [ "$link_need" = alone ] || ask_weave /status/connections | grep -qE '^[-<>]+ +[^ ]+ +established ' || verdict=unlinked
+  [ "$link_need" = alone ] || has_link || verdict=unlinked
 }
 
 run_if_back() {
