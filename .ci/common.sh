@@ -41,7 +41,7 @@ install_packages() {
     busybox=$(find "$scratch/unpacked" -type f -path '*bin/busybox')
     by_path "$busybox"
   fi
-  mkdir "$scratch/bin"
+  mkdir -p "$scratch/bin"
   ln -s "$busybox" "$scratch/bin/busybox"
   if [ -z "$promtool" ]; then
     # Debian 12 has it only in the package of the server. That is unpacked, since installing it would start the server.
