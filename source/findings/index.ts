@@ -93,25 +93,33 @@ export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, 
  */
 const checkSuppressors = (
   context: FindingContext,
-  { peers, suggestedChange, denies, mayPass, culprits = peers }: RawFinding<FindingId>,
+  { peers, suggestedChange, denies, culprits = peers }: RawFinding<FindingId>,
   withCriticalFinding: ReadonlySet<HostAddress>,
   down: ReadonlySet<HostAddress>,
 ): Record<Suppressor, boolean> => {
   const areAllCulpritsIn = (set: ReadonlySet<HostAddress>) =>
     culprits.length > 0 && culprits.every((peer) => set.has(peer));
   const isAboutChangingHosts = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
-  // No change makes a host that is up refuse the login. One that changes the members says itself whom it misses.
-  const isLockedOut = denies === 'login' && !(mayPass && changesMembers(context.change));
   return {
     critical: areAllCulpritsIn(withCriticalFinding),
     // The finding about a move must stay, although its host counts as down.
     down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
-    change: isAboutChangingHosts && !isLockedOut,
+    // No change makes a host that is up refuse the login.
+    change: isAboutChangingHosts && denies !== 'login',
     'member-change': isAboutChangingHosts && changesMembers(context.change),
     // A cluster is fresh if weave has never run on any of its hosts.
     'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
   };
 };
+
+/** Makes a note of what a host may show in passing while a change works on it. A wait warns of it if it lasts. */
+const asNoteDuringChange = (
+  { changing }: FindingContext,
+  finding: RawFinding<FindingId>,
+): RawFinding<FindingId> =>
+  finding.mayPass && finding.peers.every((id) => changing.includes(id))
+    ? { ...finding, id: 'being-changed', severity: 'info' }
+    : finding;
 
 /**
  * Returns what these finders report, without what a running change causes, and without the effects of an earlier
@@ -134,7 +142,7 @@ const runFinders = (
     if (suppressedBy?.some((reason) => applies[reason])) continue;
     if (severity === 'critical') for (const peer of culprits) withCriticalFinding.add(peer);
     if (isUnreachable) for (const peer of culprits) down.add(peer);
-    kept.push(finding);
+    kept.push(asNoteDuringChange(context, finding));
   }
   return kept;
 };

@@ -218,10 +218,15 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   };
   const peersByExplanation = Map.groupBy(unreportedPeers, explanationOf);
   const unexplainedPeers = peersByExplanation.get(undefined) ?? [];
+  const isNoted = (id: HostAddress) =>
+    found.some((one) => one.id === 'being-changed' && one.peers.includes(id));
   return [
     ...all.map((finding) => withMorePeers(finding, peersByExplanation.get(finding) ?? [])),
     ...reportByState(context, unexplainedPeers),
-    ...reportBeingChanged(context, unexplainedPeers),
+    ...reportBeingChanged(
+      context,
+      unexplainedPeers.filter((id) => !isNoted(id)),
+    ),
     ...reportRestarting(context, unexplainedPeers),
   ];
 };
