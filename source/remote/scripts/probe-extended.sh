@@ -30,8 +30,8 @@ emit_upgrade() {
   $sudo test -x "$weave" || emit not-executable yes
   emit_script new "$weave.new"
   emit_script old "$weave.old"
-  # images.sh has looked at the launch already if the reading is for a start, too.
-  [ -n "$will_start" ] || { emit_fetches >/dev/null; read_launch_settings; }
+  # A new host gets the unit of such a peer, with all that it fetches. A reading for a start has looked already.
+  [ -n "$will_start" ] || { emit_fetches; read_launch_settings; }
   emit setting "$settings${launch_owner:+${nl}DOCKERHUB_USER=$launch_owner}"
   # Report it if the unit launches another existing script than $weave.
   case $launcher in

@@ -66,6 +66,7 @@ async function imageFields(machine: Machine): Promise<readonly string[]> {
 /** Returns the lines that `probe-extended.sh` adds for an upgrade, without their `= `. `weave` is the path of the script. */
 export const upgradeFields = async (machine: Machine, weave: string): Promise<readonly string[]> => [
   'upgrade yes',
+  'fetches-known yes',
   ...Object.entries({ installed: weave, new: `${weave}.new`, old: `${weave}.old` }).flatMap(
     ([place, path]) => {
       const [text, version] = /.*^SCRIPT_VERSION="([^"]*).*/ms.exec(machine.files.read(path) ?? '') ?? [];

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { knownValue } from '../../../source/host/facts/known.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
-import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
 
@@ -12,7 +12,7 @@ const WEAVE_SCRIPT =
 type Files = Readonly<Record<string, string>>;
 
 /** Reads a host whose unit has these lines. `{}` is its folder, and `launched` the image of weave's last launch. */
-function read(lines: string, files: Files = {}) {
+function read(lines: string, files: Files = {}, extras: ProbeOptions = { starts: true, upgrade: true }) {
   const host = stubHost({
     systemctl: `case "$*" in
       'show weave.service'*) printf '%s\\n' LoadState=loaded FragmentPath={}/unit DropInPaths={}/drop-in 'EnvironmentFiles={}/env (ignore_errors=no)' ;;
@@ -35,7 +35,7 @@ function read(lines: string, files: Files = {}) {
   };
   for (const [name, text] of Object.entries(all)) host.write(name, text.replaceAll('{}', host.folder));
   const peer = inventoryPeer({ environmentFile: `${host.folder}/env`, weave: `${host.folder}/weave` });
-  const { stdout } = host.run(readHostCommand(peer, 's', { starts: true, upgrade: true }));
+  const { stdout } = host.run(readHostCommand(peer, 's', extras));
   const answer = readHostFacts(stdout);
   if (answer.kind !== 'facts') throw new Error(answer.why);
   const fetches = knownValue(answer.facts.fetches)?.map(
@@ -115,6 +115,11 @@ describe('what a start fetches', () => {
       ['boot install.service:2 weave setup'],
     ],
   ])('follows %s', (_, lines, files, expected) => expect(read(lines, files).fetches).toEqual(expected));
+
+  it('is also read on a peer that only supplies a new host', () =>
+    expect(read(`ExecStartPre=weave setup\n${LAUNCH}`, {}, { upgrade: true }).fetches).toEqual([
+      'start unit:2 weave setup',
+    ]));
 
   it('prints no argument of a command', () => {
     const { stdout, fetches } = read(
