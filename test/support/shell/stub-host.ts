@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Command, commandLine, revealInput } from '../../../source/remote/command.ts';
 import { temporaryFolder } from '../ssh/keys.ts';
@@ -57,6 +57,8 @@ export const stubHost = (
   const write = (name: string, content: string, mode = 0o644): string => {
     const file = join(folder, name);
     mkdirSync(dirname(file), { recursive: true });
+    // A link in bin/ leads to a program of this machine, which the write would replace.
+    if (name.startsWith('bin/')) rmSync(file, { force: true });
     writeFileSync(file, content);
     chmodSync(file, mode);
     return file;
