@@ -5,6 +5,7 @@ import { generateLife } from '../../simulation/colleague/generate.ts';
 import { generate } from '../../simulation/generate.ts';
 import { planting, plants } from '../../simulation/plants.ts';
 import { playSchedule } from '../../simulation/play.ts';
+import { generateReturns } from '../../simulation/returns/generate.ts';
 import { parseSchedule, scheduleLines, verbs } from '../../simulation/schedule.ts';
 import { generateServices } from '../../simulation/services/generate.ts';
 import { startCluster } from '../../simulation/world/cluster.ts';
@@ -20,7 +21,7 @@ it('plays the same run from the same seed or its printed schedule, whatever was 
 });
 
 it('generates every kind of event', () => {
-  const events = [generate, generateBadDay, generateLife, generateServices].flatMap((draw) =>
+  const events = [generate, generateBadDay, generateLife, generateServices, generateReturns].flatMap((draw) =>
     Array.from({ length: 500 }, (_, seed) => draw(seed).events).flat(),
   );
   expect(new Set(events.map(({ verb }) => verb))).toEqual(new Set(verbs));
