@@ -2,11 +2,12 @@ import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { generateBadDay } from './bad-day/generate.ts';
 import { generateLife } from './colleague/generate.ts';
+import { generate } from './generate.ts';
 import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
 import { generateReturns } from './returns/generate.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
-import { type Player, type RunResult, search } from './search.ts';
+import { type Group, type Player, type RunResult, search } from './search.ts';
 import { generateServices } from './services/generate.ts';
 
 const whole = (least: number, most: number) => (text: string) => {
@@ -46,7 +47,11 @@ const { runs, seed, workers, plant, schedule, badDays, colleague, services, retu
       'services',
     ]),
   )
-  .addOption(new Option('--plant <name>', 'plant a fault in the product').choices(Object.keys(plants)))
+  .addOption(
+    new Option('--plant <name>', 'plant a fault in the product, and stop at the first violation').choices(
+      Object.keys(plants),
+    ),
+  )
   .addOption(
     new Option('--schedule <text>', 'play this one, and print what happens')
       .argParser(scheduleIn)
@@ -74,29 +79,41 @@ const countLines = (counts: RunResult['counts']): readonly string[] =>
     ([group, keys]) => `${group}: ${keys.map((key) => `${counts[key]} ${key.split(': ')[1]}`).join(', ')}`,
   );
 
+const groupLines = ({ seeds, example }: Group): readonly string[] => {
+  const lines = scheduleLines(example.schedule);
+  return [
+    verdict(example.result),
+    ...lines.map((line) => `  ${line}`),
+    'To repeat it:',
+    `  npm run simulate -- ${plant ? `--plant ${plant} ` : ''}--schedule '${lines.join('; ')}'`,
+    ...(seeds.length > 1 ? [`These seeds violate it, too: ${seeds.slice(1).join(', ')}.`] : []),
+  ];
+};
+
 const simulate = async (players: readonly Player[]): Promise<readonly [code: number, ...lines: string[]]> => {
   if (schedule) {
     const result = await (players[0] as Player)(schedule);
     return [result.violation ? 1 : 0, ...result.lines, verdict(result)];
   }
-  const { counts, failure } = await search(
-    seed,
-    runs,
+  const { counts, groups } = await search(
+    {
+      seed,
+      runs,
+      draw:
+        (returns && generateReturns) ??
+        (services && generateServices) ??
+        (colleague && generateLife) ??
+        (badDays && generateBadDay) ??
+        generate,
+      stopsAtFirst: plant !== undefined,
+      onViolation: (at, invariant) => console.error(`Seed ${at} violates ${invariant}.`),
+    },
     players,
-    (returns && generateReturns) ??
-      (services && generateServices) ??
-      (colleague && generateLife) ??
-      (badDays && generateBadDay),
   );
-  if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
-  const lines = scheduleLines(failure.schedule);
-  return [
-    1,
-    verdict(failure.result),
-    ...lines.map((line) => `  ${line}`),
-    'To repeat it:',
-    `  npm run simulate -- ${plant ? `--plant ${plant} ` : ''}--schedule '${lines.join('; ')}'`,
-  ];
+  const searched = `${runs} schedules from seed ${seed}`;
+  if (groups.length === 0) return [0, ...countLines(counts), `No violation in ${searched}.`];
+  const total = `${groups.flatMap(({ seeds }) => seeds).length} of ${searched} violate an invariant.`;
+  return [1, ...groups.flatMap(groupLines), ...(plant ? [] : [total])];
 };
 
 const [code, ...lines] = await withPlayers(
