@@ -119,6 +119,18 @@ const found = {
     552,
     '0s service kv:rare-check:policy h2; 0s drains all 15s; 100s patch-day anna',
   ],
+  'a replica has hung in its start since before the change': [
+    703,
+    '0s service kv:majority:check:policy:attach all; 100s patch-day anna; ran:unit-stop#2+9s hang-start kv h3 40s; 1s hang-start kv h3 900s',
+  ],
+  'a replica is stopped just before the change': [
+    827,
+    '0s service kv:majority:rare-check:policy all; 0s service api:check:unit:exits h1,h2; 100s restart-all anna; ran:unit-stop#2+0s hang-stop api h1 15s; 90s stop-replica api h1 40s',
+  ],
+  'one drain is cut off, and a reboot ends the next': [
+    866,
+    '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',
+  ],
 };
 
 it.each(Object.entries(found))('keeps its promises if %s', async (_, [seed, events]) => {

@@ -146,6 +146,11 @@ export const plants = {
     right: "mark === 'waived' ||",
     wrong: "state === 'failed' ||",
   },
+  'short-downtime': {
+    file: 'source/change/applications/downtimes.ts',
+    right: 'Math.ceil((end.since - since) / 1000)',
+    wrong: 'Math.ceil((end.since - since) / 4000)',
+  },
   // A downtime counts from the first attempt of a drain.
   'downtime-from-first-attempt': {
     file: 'source/change/applications/downtimes.ts',

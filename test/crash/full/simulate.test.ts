@@ -5,6 +5,7 @@ import type { plants } from '../../simulation/plants.ts';
 import { playSchedule } from '../../simulation/play.ts';
 import { withPlayers } from '../../simulation/players.ts';
 import { parseSchedule } from '../../simulation/schedule.ts';
+import { search } from '../../simulation/search.ts';
 
 const simulate = (...args: string[]) =>
   new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) =>
@@ -36,6 +37,7 @@ const searches: Record<
     | 'hasty-alarm'
     | 'pause-ignored'
     | 'downtime-from-first-attempt'
+    | 'short-downtime'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -136,13 +138,20 @@ it('notices the planted fault no-time-to-start', async () => {
   );
 });
 
-it('notices the planted fault downtime-from-first-attempt', async () => {
-  const events =
-    '0s service kv:unit all; 0s drains all 15s; 1s break-before-stop h2 200s; 100s restart anna h2';
-  const schedule = `seed 1 peers 3 spares 0 services; ${events}`;
-  expect((await simulate('--plant=downtime-from-first-attempt', '--schedule', schedule)).stdout).toContain(
-    'VIOLATION of true-downtime: ',
+it.each([
+  [
+    'downtime-from-first-attempt',
+    '0s service kv:unit all; 0s drains all 15s; 1s break-before-stop h2 200s; 100s restart anna h2',
+    'was never away for more than',
+  ],
+  ['short-downtime', '0s service kv:check:policy all; 100s patch-day anna', 'was down or cut off for'],
+])('notices the planted fault %s', async (plant, events, flaw) => {
+  const { stdout } = await simulate(
+    `--plant=${plant}`,
+    '--schedule',
+    `seed 1 peers 3 spares 0 services; ${events}`,
   );
+  expect(stdout).toMatch(new RegExp(`VIOLATION of true-downtime: .*${flaw}`));
 });
 
 // Only a patient person sees a blocked step become ready, so a search would take long.
@@ -191,6 +200,25 @@ it('prints a shorter schedule, and the command that repeats the failure', async 
   expect(stdout).toContain(`npm run simulate -- --plant short-list --schedule '${schedule}'`);
   const again = await simulate('--plant', 'short-list', '--schedule', schedule);
   expect([again.code, again.stdout.split('\n').at(-2)]).toEqual([1, stdout.split('\n')[0]]);
+});
+
+it('goes on after a violation, and groups what it finds by invariant', async () => {
+  const broken: Record<number, string> = { 2: 'way-out', 3: 'locked', 5: 'way-out' };
+  const play = async ({ seed }) => ({
+    lines: [],
+    counts: { runs: 1 },
+    violation: broken[seed] ? { invariant: broken[seed], text: '' } : null,
+  });
+  const told: number[] = [];
+  const { counts, groups } = await search(
+    { seed: 1, runs: 6, draw: generate, stopsAtFirst: false, onViolation: (seed) => told.push(seed) },
+    [play, play],
+  );
+  expect([counts, told]).toEqual([{ runs: 6 }, [2, 3, 5]]);
+  expect(groups).toMatchObject([
+    { invariant: 'way-out', seeds: [2, 5], example: { schedule: { seed: 2, events: [] } } },
+    { invariant: 'locked', seeds: [3] },
+  ]);
 });
 
 it('plays the same runs in its bundle, where pure functions remember their results', () =>

@@ -23,7 +23,7 @@ function createSpans(gap = 0) {
     else if (isSo) spans.push({ from: now, until: now });
     isOpen = isSo;
   };
-  return { spans, note };
+  return { spans, note, isOpen: () => isOpen };
 }
 
 /** Whether a drain has begun, and neither has it failed nor has after-start passed since. */
@@ -39,17 +39,16 @@ const RELAPSE = 10_000;
 
 /**
  * Demands that each downtime in the record of a finished change is one that its replica has had, and that the record doesn't
- * shorten the time for which a stop of weave has had its container down.
+ * shorten the time for which a stop of weave has had its container down or cut off.
  */
 export function watchDowntimes({ replicas }: Workloads, log: Log) {
-  const newHistory = () => ({ away: createSpans(RELAPSE), down: createSpans() });
+  const newHistory = () => ({ away: createSpans(RELAPSE), downByStop: createSpans(), wasDown: false });
   const histories = new Map<Replica, ReturnType<typeof newHistory>>();
 
   function judgeReplica(
     replica: Replica,
-    { away, down }: ReturnType<typeof newHistory>,
+    { away, downByStop }: ReturnType<typeof newHistory>,
     recorded: readonly LoggedDowntime[],
-    stops: readonly number[],
   ) {
     const where = `${replica.spec.name} on ${replica.host.id}`;
     const seconds = (time: number) => `${Math.round(time / 1000)} s`;
@@ -66,30 +65,35 @@ export function watchDowntimes({ replicas }: Workloads, log: Log) {
           `The record has ${length} s for ${name}, but ${where} was never away for more than ${seconds(longest)}.`,
         );
     }
-    const caused = down.spans.filter(({ from, until }) => stops.some((at) => from <= at && at <= until));
-    const least = Math.max(0, ...caused.map(lengthOf));
+    const least = Math.max(0, ...downByStop.spans.map(lengthOf));
     const most = Math.max(
       ...recorded.map(({ seconds: length }) => (length ?? Number.POSITIVE_INFINITY) * 1000),
     );
     if (recorded.length > 0 && most < least - TOLERANCE)
       log.violate(
         'true-downtime',
-        `The record has ${seconds(most)} for ${where}, whose container was down for ${seconds(least)}.`,
+        `The record has ${seconds(most)} for ${where}, which was down or cut off for ${seconds(least)}.`,
       );
   }
 
-  const stops = new Map<Host, number[]>();
+  /** When a stop began on each host whose weave has not been back since. */
+  const stops = new Map<Host, number>();
   return {
     /** Is told when a console's stop of weave begins. */
-    stops: (_: unknown, host: Host): void =>
-      void stops.set(host, [...(stops.get(host) ?? []), host.machine.world.now]),
+    stops: (_: unknown, host: Host): void => void stops.set(host, host.machine.world.now),
     follow: (): void => {
+      for (const [host, at] of stops)
+        if (host.weaver !== null && host.machine.world.now - at > TOLERANCE) stops.delete(host);
       for (const replica of replicas) {
         const history = histories.get(replica) ?? newHistory();
         histories.set(replica, history);
         const { host, now, container } = replica;
-        const isDown = !host.machine.host.up || container.status !== 'running';
-        history.down.note(isDown, now);
+        const isCutOff = host.weaver === null && !replica.has('host');
+        const isDown = !host.machine.host.up || container.status !== 'running' || isCutOff;
+        // What was down before the stop is no downtime of the change.
+        const isByStop = history.wasDown ? history.downByStop.isOpen() : stops.has(host);
+        history.downByStop.note(isDown && isByStop, now);
+        history.wasDown = isDown;
         history.away.note(isDown || !replica.serves() || replica.showsTrouble() || isWithdrawn(host), now);
       }
     },
@@ -100,7 +104,7 @@ export function watchDowntimes({ replicas }: Workloads, log: Log) {
         const recorded = (entry.downtimes ?? []).filter(
           (one) => host.words.includes(one.host) && names.has(one.name),
         );
-        judgeReplica(replica, history, recorded, stops.get(host) ?? []);
+        judgeReplica(replica, history, recorded);
       }
     },
   };

@@ -13,8 +13,11 @@ const LONGEST_WAIT = 120_000;
 const ABSENCE_WAIT = 160_000;
 /** How long the operator looks at an application that the screen calls failed. */
 const FAILURE_WAIT = 20_000;
-/** How long the operator looks at a step that has failed, before each retry. A drain that a cut link has left may still run. */
-const RETRY_WAITS = [5_000, LONGEST_WAIT + 10_000];
+/**
+ * How long the operator looks at a step that has failed, before each retry. A drain that a cut link has left may still run,
+ * and a second fault may end the next one.
+ */
+const RETRY_WAITS = [5_000, LONGEST_WAIT + 10_000, LONGEST_WAIT + 10_000];
 
 /**
  * An operator who may leave a question open for a while, accepts warnings, and goes on without an application or a hook only after
