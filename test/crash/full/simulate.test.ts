@@ -204,7 +204,7 @@ it('prints a shorter schedule, and the command that repeats the failure', async 
 
 it('goes on after a violation, and groups what it finds by invariant', async () => {
   const broken: Record<number, string> = { 2: 'way-out', 3: 'locked', 5: 'way-out' };
-  const play = async ({ seed }) => ({
+  const play = async ({ seed }: { seed: number }) => ({
     lines: [],
     counts: { runs: 1 },
     violation: broken[seed] ? { invariant: broken[seed], text: '' } : null,
