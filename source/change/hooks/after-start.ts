@@ -3,12 +3,12 @@ import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HookRun } from '../../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { afterStartCommand } from '../../remote/hooks.ts';
+import { afterStartCommand, type Occasion } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
-import { commandAction, parallelAction } from '../steps/action.ts';
+import { type CommandAction, commandAction, parallelAction } from '../steps/action.ts';
 import { hostAddresses, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
 import {
   type ChangeScope,
@@ -60,25 +60,33 @@ const failureOn =
     return msg`${joinMessages(failures.slice(0, 3))} Until it passes, the host may be out of service, and no other peer is touched.`;
   };
 
-export const hostsWithAfterStart = (turn: Turn, { hosts, saved }: ChangeScope): readonly HostConfig[] => {
-  const ids = turnHosts(turn).filter((id) => plannedHosts(saved, 'after-start').includes(id));
-  return hosts.filter(({ address }) => ids.includes(address));
+const plannedAmong = (ids: readonly HostAddress[], { hosts, saved }: ChangeScope): readonly HostConfig[] =>
+  hosts.filter(
+    ({ address }) => ids.includes(address) && plannedHosts(saved, 'after-start').includes(address),
+  );
+
+export const hostsWithAfterStart = (turn: Turn, change: ChangeScope): readonly HostConfig[] =>
+  plannedAmong(turnHosts(turn), change);
+
+type AfterStartOptions = {
+  readonly stepId: string;
+  /** The host of the step; null if it works on several at once. */
+  readonly on: HostAddress | null;
+  /** What the hook is told. It runs on those hosts of `turn` for which it is planned. */
+  readonly occasion: Occasion;
+  readonly awaitsUnits?: (id: HostAddress) => boolean;
+  /** The traffic test that must pass first. */
+  readonly traffic?: CommandAction['traffic'];
 };
 
-/**
- * Returns the step that puts the hosts of a turn back into service, in the group of their start. After a maintenance it
- * first tests the traffic with `peers`. That is no step of its own, because earlier releases must know each step id.
- */
+/** Returns the step that puts hosts back into service; undefined if none of them is to run the hook. */
 export function afterStartStep(
-  turn: Turn,
+  { stepId, on, occasion, awaitsUnits = () => false, traffic }: AfterStartOptions,
   change: ChangeScope,
-  awaitsUnits: (id: HostAddress) => boolean,
-  peers: readonly HostAddress[] = [],
 ): Step | undefined {
-  const [start, hosts] = [startOf(turn), hostsWithAfterStart(turn, change)];
-  if (start === undefined || hosts.length === 0) return undefined;
+  const hosts = plannedAmong(occasion.turn, change);
+  if (hosts.length === 0) return undefined;
   const ids = hostAddresses(hosts);
-  const occasion = occasionOf(turn, change);
   const isPaid = (id: HostAddress, context: CheckContext) => hooksOn(context, id)?.debt === null;
   const hasFailed = (id: HostAddress, context: CheckContext) => failureOf(context, id) !== null;
   const commandFor = (id: HostAddress, context: CheckContext, withUnits: boolean) =>
@@ -92,9 +100,6 @@ export function afterStartStep(
     brief: { does: 'The hook after-start runs once weave is back.' },
   });
   const titleFor = (some: readonly HostAddress[]) => msg`Run the hook after-start on ${listHosts(some)}`;
-  const { on, group } = start;
-  const stepId = `hook-after-${start.id}`;
-  const traffic = on !== null && isMaintenance(turn) ? { hosts: peers, only: on } : undefined;
   const whyHeld = (context: CheckContext, id: HostAddress) =>
     whyUnlinked(context, id, change) ??
     (context.traffic?.step === stepId ? whyUntested(context, id, change) : null);
@@ -111,11 +116,8 @@ export function afterStartStep(
     label: 'run after-start',
     why: `It puts the host back into service, and may take up to ${TIME_LIMIT}.`,
     on,
-    group,
-    undo: finishesAlone(turn) ? start.undo : nothingToUndo('it only puts the host into service'),
+    undo: nothingToUndo('it only puts the host into service'),
     isAfterStart: true,
-    abandon: { rollsBack: start.abandon?.rollsBack },
-    autoSkipReason: start.autoSkipReason,
     optional: (context) =>
       ids.some((id) => hasFailed(id, context) || !canRun(context, id, 'after-start'))
         ? 'the hook stays owed, and the host may stay out of service'
@@ -144,4 +146,28 @@ export function afterStartStep(
     wait: waitUpTo(20_000, { failFastReason: failureOn(ids) }),
     saveState: (context) => savePayments(context, ids),
   });
+}
+
+/**
+ * Returns that step for a turn, in the group of its start. After a maintenance it first tests the traffic with `peers`.
+ * That is no step of its own, because earlier releases must know each step id.
+ */
+export function afterStartOfTurn(
+  turn: Turn,
+  change: ChangeScope,
+  awaitsUnits: (id: HostAddress) => boolean,
+  peers: readonly HostAddress[],
+): Step | undefined {
+  const start = startOf(turn);
+  if (start === undefined) return undefined;
+  const { on, group, autoSkipReason } = start;
+  const traffic = on !== null && isMaintenance(turn) ? { hosts: peers, only: on } : undefined;
+  const stepId = `hook-after-${start.id}`;
+  const hook = afterStartStep(
+    { stepId, on, occasion: occasionOf(turn, change), awaitsUnits, traffic },
+    change,
+  );
+  if (hook === undefined) return undefined;
+  const undo = finishesAlone(turn) ? start.undo : hook.undo;
+  return { ...hook, group, undo, abandon: { rollsBack: start.abandon?.rollsBack }, autoSkipReason };
 }

@@ -1,9 +1,8 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
-import { type Step, step } from '../steps/step.ts';
+import type { Step } from '../steps/step.ts';
 import type { ChangeScope } from '../steps/turn.ts';
-import { nothingToUndo } from '../steps/undo.ts';
 import { afterStartStep } from './after-start.ts';
 import { captureHooks, hooksOn } from './state.ts';
 
@@ -19,15 +18,7 @@ export const captureDebt = (context: CheckContext, id: HostAddress): SavedState 
 
 /** Returns the step that runs it; none if nothing was owed. */
 export function debtSteps(on: HostAddress, change: ChangeScope): readonly Step[] {
-  // The hook follows a start, and here that was the host's boot.
-  const start = step({
-    id: 'boot',
-    title: '',
-    why: '',
-    on,
-    action: { kind: 'check-only' },
-    undo: nothingToUndo(),
-  });
-  const hook = afterStartStep({ start }, change, () => false);
+  const occasion = { kind: change.kind, id: change.id, turn: [on] };
+  const hook = afterStartStep({ stepId: 'hook-after-boot', on, occasion }, change);
   return hook ? [{ ...hook, optional: 'the hook stays owed, and the host may stay out of service' }] : [];
 }

@@ -2,7 +2,7 @@ import { containersStep, withContainersStepPlanned } from '../applications/left-
 import { lateRestoreSteps, restoreAfter, withRestoreData } from '../applications/steps.ts';
 import { restoresUnits } from '../applications/stopped-units.ts';
 import { withApplicationBaseline } from '../applications/watch.ts';
-import { afterStartStep } from '../hooks/after-start.ts';
+import { afterStartOfTurn } from '../hooks/after-start.ts';
 import { withAfterStartDebt, withDrain } from '../hooks/before-stop.ts';
 import type { Step } from '../steps/step.ts';
 import type { Lockstep, Turn } from '../steps/turn.ts';
@@ -38,7 +38,12 @@ function stagesOf(declared: Turn, scope: Scope): readonly (readonly Step[])[] {
     turn.start && withContainersStepPlanned(withAfterStartDebt(turn.start, turn, scope), turn, scope);
   const restore = restoreAfter(turn, scope);
   const containers = containersStep(turn, scope);
-  const afterStart = afterStartStep(turn, scope, (id) => restoresUnits(scope.saved, id), scope.traffic.after);
+  const afterStart = afterStartOfTurn(
+    turn,
+    scope,
+    (id) => restoresUnits(scope.saved, id),
+    scope.traffic.after,
+  );
 
   const covered = coveredByStop(turn, [restore, containers]);
   const stages = [
