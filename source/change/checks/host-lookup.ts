@@ -14,6 +14,7 @@ import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connec
 import type { HostFacts } from '../../host/host-facts.ts';
 import { createHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import { type CheckContext, checkFactory } from './check.ts';
@@ -262,3 +263,20 @@ export const readableHosts = (context: CheckContext, ids: readonly HostAddress[]
 /** Returns the hosts among `ids` without a recent report: their weave doesn't answer, or was not polled lately. */
 export const findSilentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   ids.filter((id) => lookUpHost(context, id).report === null);
+
+/**
+ * Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is
+ * unknown.
+ */
+export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
+  launchPeers(lookUpHost(context, id).lastFacts);
+
+/**
+ * Returns the first non-empty PEERS of these hosts, or an empty list. A host that doesn't answer comes last: it may have
+ * missed a removal.
+ */
+export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
+  presentPeers(context, ids)
+    .toSorted((a, b) => Number(!lookUpHost(context, a).facts) - Number(!lookUpHost(context, b).facts))
+    .map((id) => hostPeerList(context, id))
+    .find((list) => list?.length) ?? [];

@@ -4,10 +4,10 @@ import { peersComeFromFile } from '../checks/config/startup.ts';
 import {
   allPeerListsEditable,
   peerListsComplete,
-  savePeerListWithout,
   warnOfOutdatedPeerLists,
 } from '../checks/membership/peer-lists.ts';
 import { warnOfAbsentPeers } from '../checks/membership/peers.ts';
+import { savePeerListWithout } from '../checks/membership/removal-lists.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';

@@ -28,13 +28,9 @@ import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { answeringPeerReports, checkRule } from '../checks/reports.ts';
 import { warn } from '../checks/result.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
+import { bootFetchesNothing } from '../checks/service/images.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
-import {
-  bootFetchesNothing,
-  captureVersions,
-  trafficOutlastsReboot,
-  willStart,
-} from '../checks/service/start.ts';
+import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';

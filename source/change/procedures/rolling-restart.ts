@@ -15,13 +15,9 @@ import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
+import { bootFetchesNothing } from '../checks/service/images.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
-import {
-  bootFetchesNothing,
-  captureVersions,
-  trafficOutlastsReboot,
-  willStart,
-} from '../checks/service/start.ts';
+import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import { symptomId } from '../checks/symptoms.ts';
 import type { SavedState } from '../saved-state.ts';
 import {

@@ -32,7 +32,7 @@ import {
   usableScript,
   warnOfPullOnly,
 } from '../checks/service/installation.ts';
-import type { CopySourceLookup } from '../checks/service/start.ts';
+import type { CopySourceLookup } from '../checks/service/obstacles.ts';
 import { hasRoomForImages, type ImageSet, imagesMissingOnHost } from '../checks/service/upgrade.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';

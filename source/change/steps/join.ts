@@ -24,6 +24,7 @@ import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../
 import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import {
   factsOfHosts,
+  firstPeerList,
   lookUpHost,
   resolvePeerList,
   UNKNOWN_HOST,
@@ -31,7 +32,7 @@ import {
 } from '../checks/host-lookup.ts';
 import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
-import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
+import { allPeerListsEditable, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';

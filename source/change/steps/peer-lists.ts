@@ -13,14 +13,9 @@ import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { passesIf, readsOnlyFiles } from '../checks/check.ts';
-import { lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
+import { hostPeerList, lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
 import { addressesValid } from '../checks/membership/new-hosts.ts';
-import {
-  fileListsPeers,
-  hostPeerList,
-  leavesWithoutList,
-  peerListEditable,
-} from '../checks/membership/peer-lists.ts';
+import { fileListsPeers, leavesWithoutList, peerListEditable } from '../checks/membership/peer-lists.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
 import { hasConnectTarget, peerForgotten } from '../checks/network/links.ts';

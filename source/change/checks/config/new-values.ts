@@ -27,7 +27,7 @@ import { whyOptionInvalid, whyValueInvalid } from '../../../weave/valid-values.t
 import { type Check, checkOn, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
-import { obstaclesToIssues } from '../service/start.ts';
+import { obstaclesToIssues } from '../service/obstacles.ts';
 
 // Checks whether weave works with the values that the command `set` is given. Each `...Obstacle` function looks at one
 // host's predicted files, and returns a problem with its remedy, or null. A fatal one blocks, a possible one warns.

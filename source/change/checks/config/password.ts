@@ -19,7 +19,7 @@ import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { checkAllReports } from '../reports.ts';
 import { inconclusive, warn } from '../result.ts';
-import { obstaclesToIssues } from '../service/start.ts';
+import { obstaclesToIssues } from '../service/obstacles.ts';
 
 // Checks for a change of the password. They compare passwords in memory, and never put one into a result.
 

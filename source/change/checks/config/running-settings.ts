@@ -10,7 +10,7 @@ import { type Check, type CheckContext, check } from '../check.ts';
 import { factsOfHosts, lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, warn } from '../result.ts';
-import type { CopySourceLookup } from '../service/start.ts';
+import type { CopySourceLookup } from '../service/obstacles.ts';
 
 // A new host gets a copy of the weave settings of an existing peer, the `source`. If the source's files were edited
 // after its weave started, the new host would run with other settings than the rest of the cluster.

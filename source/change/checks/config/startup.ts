@@ -25,7 +25,7 @@ import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } fro
 import { reliesOnDiscovery } from '../membership/peer-lists.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, isSentence, warn } from '../result.ts';
-import { obstaclesToIssues } from '../service/start.ts';
+import { obstaclesToIssues } from '../service/obstacles.ts';
 
 // Checks of the way in which a host's systemd unit starts weave. They rest on `analyzeStartup`, whose `list` says where
 // PEERS comes from. Changes can edit it only in an environment file, `facts.file`.

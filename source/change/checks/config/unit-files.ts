@@ -36,8 +36,8 @@ import {
 } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { obstaclesToIssues } from '../service/obstacles.ts';
 import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
-import { obstaclesToIssues } from '../service/start.ts';
 import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 

@@ -12,7 +12,7 @@ import {
   type PeerReport,
 } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, checkFactory, checkOn, mandatory } from '../check.ts';
-import { acceptedAbsentPeers, lookUpHost } from '../host-lookup.ts';
+import { acceptedAbsentPeers, hostPeerList, lookUpHost } from '../host-lookup.ts';
 import { hostsReachable } from '../hosts.ts';
 import {
   answeringPeerReports,
@@ -22,7 +22,6 @@ import {
   peerLabel,
 } from '../reports.ts';
 import { type CheckIssue, inconclusive, warn, warnUnless } from '../result.ts';
-import { hostPeerList } from './peer-lists.ts';
 
 // Checks for `move`, which tells the cluster that a peer's IP address has changed. The new address must replace the old
 // one in PEERS and in the "targets" that each running weave dials.

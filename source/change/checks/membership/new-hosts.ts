@@ -31,7 +31,8 @@ import { answeringPeerReports } from '../reports.ts';
 import { block, type CheckIssue, inconclusive, warn, withCommands, wrongChange } from '../result.ts';
 import { canMakeBridge } from '../service/bridge.ts';
 import { scriptsInUse } from '../service/installation.ts';
-import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
+import type { CopySourceLookup } from '../service/obstacles.ts';
+import { willStartWithCopy } from '../service/start.ts';
 
 // Checks of new `hosts` before their first start of weave. `members` are the peers of the cluster that they join, and
 // are empty if the hosts form a new cluster.

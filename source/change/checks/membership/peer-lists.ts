@@ -10,9 +10,7 @@ import {
 import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
-import { listEntryFor } from '../../../cluster/members/list-entries.ts';
-import { isGone, undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
-import { listingPeers } from '../../../cluster/members/signs.ts';
+import { undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
@@ -24,15 +22,16 @@ import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { FileState } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NO_FULL_LIST } from '../../../host/startup/peer-list-obstacles.ts';
-import { analyzeStartup, launchPeers } from '../../../host/startup/startup.ts';
+import { analyzeStartup } from '../../../host/startup/startup.ts';
 import { SYNC_ADVICE } from '../../../host/sync-advice.ts';
-import { changeState, type SavedState } from '../../saved-state.ts';
+import { changeState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check, checkOn, mandatoryCheckOn, predictable } from '../check.ts';
 import { protectedFileIssue } from '../config/protected-files.ts';
 import {
   acceptedAbsentPeers,
   checkHostFacts,
   hostCheck,
+  hostPeerList,
   lookUpHost,
   presentPeers,
   readableHosts,
@@ -45,68 +44,9 @@ import { whyNotRoot } from '../hosts.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
 import { symptomId } from '../symptoms.ts';
+import { toleratedDrift } from './removal-lists.ts';
 
 // Checks of PEERS. A plan can run a `predictable` check on the predicted result of earlier steps.
-
-/**
- * Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is
- * unknown.
- */
-export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
-  launchPeers(lookUpHost(context, id).lastFacts);
-
-/**
- * Returns the first non-empty PEERS of these hosts, or an empty list. A host that doesn't answer comes last: it may have
- * missed a removal.
- */
-export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
-  presentPeers(context, ids)
-    .toSorted((a, b) => Number(!lookUpHost(context, a).facts) - Number(!lookUpHost(context, b).facts))
-    .map((id) => hostPeerList(context, id))
-    .find((list) => list?.length) ?? [];
-
-/**
- * Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host
- * that it omits.
- */
-const peerListWithout = (
-  context: CheckContext,
-  ids: readonly HostAddress[],
-  removed: HostAddress,
-): readonly string[] => {
-  // A removal adds an undecided host to no list, and it may turn out to be no member while the change runs.
-  const settled = ids.filter((id) => !undecidedPeers(context.view).includes(id));
-  const list = firstPeerList(context, settled.length > 0 ? settled : ids);
-  const hosts = resolvePeerList(context, list);
-  // The list may omit the host that it was read from.
-  const missing = settled.filter((id) => !hosts.includes(id)).map((id) => listEntryFor(context.view, id));
-  return [...list.filter((_, index) => hosts[index] !== removed), ...missing];
-};
-
-/**
- * Returns the hosts in which the lists may differ during the removal of another. No sync can go first: it would lack a
- * majority while an earlier removal is in some PEERS, or would list a host again that is half removed.
- */
-function toleratedDrift(context: CheckContext, members: readonly HostAddress[], leaving: HostAddress) {
-  const { view } = context;
-  const listed = new Set(members.flatMap((id) => resolvePeerList(context, hostPeerList(context, id) ?? [])));
-  const removed = [...listed].filter((id) => stageOf(view, id).stage === 'removed' && isGone(view, id));
-  const partlyListed = members.filter((id) => listingPeers(view, id).lacking.length > 0);
-  return [
-    ...(lookUpHost(context, leaving).report === null ? removed : []),
-    ...(undecidedPeers(view).includes(leaving) ? partlyListed : []),
-  ].filter((id) => id !== leaving);
-}
-
-/** Returns, as saved state, the list that all remaining hosts must have after a removal; none if theirs may differ. */
-export const savePeerListWithout = (
-  context: CheckContext,
-  ids: readonly HostAddress[],
-  removed: HostAddress,
-): SavedState =>
-  toleratedDrift(context, ids, removed).length > 0
-    ? {}
-    : changeState.write({ peerList: peerListWithout(context, ids, removed) });
 
 const describeUnconfigured = ({ view }: CheckContext, entries: readonly string[]): Message => {
   const advice = doubtAboutUnmatchedEntries(view, 'add it there first') ?? 'Add it there first.';

@@ -7,7 +7,7 @@ import { fatalObstacle } from '../../../host/startup/obstacle.ts';
 import { type Check, check } from '../check.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
-import { type CopySourceLookup, obstaclesToIssues } from '../service/start.ts';
+import { type CopySourceLookup, obstaclesToIssues } from '../service/obstacles.ts';
 
 // Weave refuses connections beyond its `--conn-limit`, and each peer needs one to every other. So a cluster can outgrow
 // the limit when hosts are added.

@@ -13,7 +13,7 @@ import { type Check, type CheckContext, check, withReads } from '../check.ts';
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { block, type CheckIssue, inconclusive, isBlocking } from '../result.ts';
-import { obstaclesToIssues } from '../service/start.ts';
+import { obstaclesToIssues } from '../service/obstacles.ts';
 import { adviseToAdmit } from './admit-hosts.ts';
 
 // Checks that new `hosts` and the present `members` can reach each other. While a host is read, it resolves the entries

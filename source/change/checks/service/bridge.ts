@@ -13,7 +13,7 @@ import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
 import { type Check, checkOn, predictable } from '../check.ts';
 import { hostsWhere, lookUpHost, readableHosts } from '../host-lookup.ts';
 import { warn } from '../result.ts';
-import { type CopySourceLookup, checkObstacles, obstacleCheck } from './start.ts';
+import { type CopySourceLookup, checkObstacles, obstacleCheck } from './obstacles.ts';
 
 // Checks of the type of weave's bridge. They are not part of `willStart`, since a reset and a reboot delete the bridge.
 

@@ -17,15 +17,8 @@ import { iptablesObstacle, leftoverRuleObstacle } from '../../../host/startup/ip
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import { nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
-import {
-  groupObstacles,
-  isGap,
-  type Obstacle,
-  type ObstacleResult,
-  undecidedObstacle,
-} from '../../../host/startup/obstacle.ts';
+import { type Obstacle, undecidedObstacle } from '../../../host/startup/obstacle.ts';
 import { lastFailureGap, lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
-import { fetchObstacle, imageObstacle, stopImageObstacle } from '../../../host/startup/pull-obstacles.ts';
 import { configGap, versionGap } from '../../../host/startup/setup-gaps.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import type { SavedState } from '../../saved-state.ts';
@@ -40,69 +33,14 @@ import {
   readsOn,
   warningsAs,
 } from '../check.ts';
-import {
-  type CheckedHost,
-  factsOfHosts,
-  lookUpHost,
-  readableHosts,
-  UNKNOWN_HOST,
-  unreadableHostIssue,
-} from '../host-lookup.ts';
-import { mergeIssues, uncheckedFor } from '../merge-results.ts';
-import { block, type CheckIssue, inconclusive, warn, warnOfGap } from '../result.ts';
+import { factsOfHosts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
+import { mergeIssues } from '../merge-results.ts';
 import { withDockerCheck } from './docker.ts';
+import { imagesPresent, startFetchesNothing, stopHasImage } from './images.ts';
+import { type CopySourceLookup, obstacleCheck, obstaclesToIssues } from './obstacles.ts';
 import { endsAfterLaunch } from './service.ts';
 
-// Checks that predict whether weave will start on a host. An `Obstacle` is a reason why it would not, with a remedy.
-
-/** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
-export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
-
-const RESULT_BY_WEIGHT = { fatal: block, doubt: warn, unchecked: warnOfGap, undecided: inconclusive };
-
-/** Turns each host's result into an issue, shared by hosts with the same one. */
-export const obstaclesToIssues = (
-  resultByHost: readonly (readonly [HostAddress, ObstacleResult])[],
-): readonly CheckIssue[] => [
-  ...groupObstacles(resultByHost.map(([host, result]) => [host, isGap(result) ? null : result])).map(
-    ({ because, remedy, weight }) => RESULT_BY_WEIGHT[weight](remedy ? msg`${because} ${remedy}` : because),
-  ),
-  uncheckedFor(resultByHost.flatMap(([host, result]) => (isGap(result) ? { ...result, host } : []))),
-];
-
-/**
- * Runs `findObstacle` on each host for what would keep weave from starting, and returns one merged issue, or null. A
- * host that was not read gives an unknown result.
- */
-export const checkObstacles = (
-  hosts: readonly CheckedHost[],
-  findObstacle: (facts: HostFacts, host: CheckedHost) => ObstacleResult,
-): CheckIssue => {
-  const obstacleIssues = obstaclesToIssues(
-    hosts.map((host) => [host.id, host.facts === null ? null : findObstacle(host.facts, host)]),
-  );
-  const unknownIssues = hosts.filter(({ facts }) => facts === null).map(unreadableHostIssue);
-  return mergeIssues([...obstacleIssues, ...unknownIssues]);
-};
-
-/**
- * Defines the check for one kind of obstacle, as a function of the hosts to check. Given a `copySource`, the check
- * judges each host as if it already had that host's files.
- */
-export const obstacleCheck =
-  (id: string, title: string, findObstacle: (facts: HostFacts, context: CheckContext) => ObstacleResult) =>
-  (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
-    // `starts` asks each host for the extra facts that decide whether weave can start.
-    checkOn(readsOn(ids, 'starts'), id, title, (context) => {
-      // Of several hosts, the unreadable ones are left to `hostsReachable`.
-      const toCheck = ids.length === 1 ? ids : readableHosts(context, ids);
-      const hosts = toCheck.map((host) => lookUpHost(context, host));
-      const sourceId = copySource?.(context);
-      const source = sourceId ? lookUpHost(context, sourceId).facts : null;
-      const obstacleOn = (facts: HostFacts) =>
-        findObstacle(source ? withCopiedFiles(facts, source) : facts, context);
-      return checkObstacles(hosts, obstacleOn);
-    });
+// Checks that predict whether weave will start on a host.
 
 /** The id and title that the checks of an existing and of a copied environment file share. */
 const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file'] as const;
@@ -123,30 +61,6 @@ const usesHostIptables = obstacleCheck(
   (facts) => iptablesObstacle(facts) ?? versionGap(facts) ?? gapIn(facts, 'iptables'),
 );
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
-const imagesPresent = withDockerCheck(
-  obstacleCheck('images', 'The images of weave are there', imageObstacle),
-);
-/** Defines a check of something that most sites lack, so that a pass is not shown. */
-const quietObstacleCheck: typeof obstacleCheck =
-  (...definition) =>
-  (...hosts) => ({ ...obstacleCheck(...definition)(...hosts), isQuiet: true });
-
-const startFetchesNothing = quietObstacleCheck(
-  'start-fetches',
-  'A start pulls and downloads nothing',
-  (facts) => fetchObstacle(facts, 'start'),
-);
-/** Warns if weave requires a unit that pulls or downloads at each boot. */
-export const bootFetchesNothing = quietObstacleCheck(
-  'boot-fetches',
-  'A boot pulls and downloads nothing',
-  (facts) => fetchObstacle(facts, 'boot'),
-);
-const stopHasImage = quietObstacleCheck(
-  'stop-image',
-  'The image that stops weave is there',
-  stopImageObstacle,
-);
 const hasDiskSpace = withDockerCheck(
   obstacleCheck(
     'disk',

@@ -26,7 +26,8 @@ import { lookUpHost } from '../host-lookup.ts';
 import { peerCheck } from '../reports.ts';
 import { block, inconclusive, warn } from '../result.ts';
 import { symptomId } from '../symptoms.ts';
-import { checkObstacles, IPTABLES_CHECK } from './start.ts';
+import { checkObstacles } from './obstacles.ts';
+import { IPTABLES_CHECK } from './start.ts';
 
 // Checks for an upgrade. A release of weave is a shell script, and the Docker images that this script starts. A host
 // has up to three scripts, each in a "place": the `installed` one, the `new` one that waits beside it as `weave.new`,
