@@ -23,7 +23,7 @@ const storedFile = z.lazy(() =>
   z.object({ schema: z.literal(1), cluster: z.string(), peers: usableRows(sightingSchema) }),
 );
 
-export const knownPeersFolder = (): string => join(dirname(journalFolder()), 'peers');
+const knownPeersFolder = (): string => join(dirname(journalFolder()), 'peers');
 
 /** Returns the paths of all files, newest first. */
 const listFiles = (folder: string): readonly string[] =>

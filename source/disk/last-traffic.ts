@@ -20,7 +20,7 @@ const storedFile = z.lazy(() =>
 type Cluster = Pick<Inventory, 'cluster' | 'hosts'>;
 
 /** Returns the folder with the last traffic test of each cluster, beside the folder of the logs. */
-export const trafficFolder = (): string => join(dirname(journalFolder()), 'traffic');
+const trafficFolder = (): string => join(dirname(journalFolder()), 'traffic');
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 

@@ -6,8 +6,8 @@ import type { IdentityRecord } from './identity-record.ts';
 import { ProbeFields } from './probe-fields.ts';
 
 /** The first and the last line of the output of `scripts/link-log.sh`. */
-export const LINK_LOG_BEGIN = 'weave-console-links 1';
-export const LINK_LOG_END = 'weave-console-links 1 end';
+const LINK_LOG_BEGIN = 'weave-console-links 1';
+const LINK_LOG_END = 'weave-console-links 1 end';
 
 /** Matches `TIME IP:PORT NAME(NICKNAME)`. */
 const LINK = /^(\S+) ([\d.]{7,15}:\d+|\[[\da-f:.]{2,45}\]:\d+) ((?:[0-9a-f]{2}:){5}[0-9a-f]{2})\((.*)\)$/;

@@ -1,5 +1,5 @@
 /** The groups of `--help` and of the help screen, with their commands. What people need every day comes first. */
-export const helpGroups = {
+const helpGroups = {
   Looking: ['status', 'traffic', 'find'],
   'Changing members': ['add', 'remove', 'replace', 'remove-dead', 'move'],
   Maintenance: ['restart', 'upgrade', 'set', 'password', 'sync'],

@@ -10,7 +10,7 @@ const WINDOW_LENGTH = 12;
 const WINDOW_LEAD = 2;
 
 /** The widest short name. `ip-172-31-100-200` fits. */
-export const MAX_SHORT_NAME = 17;
+const MAX_SHORT_NAME = 17;
 
 const wordsOf = (name: string): readonly string[] => name.split(/[-._\s]+/).filter((word) => word !== '');
 

@@ -19,7 +19,7 @@ import { nothingToUndo } from './undo.ts';
 // `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves.
 
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
-export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
+const addressesAllocated = (ids: readonly HostAddress[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
     const unpolled = ids.filter((id) => {
       const { report, silence: whyNoAnswer } = lookUpHost(context, id);

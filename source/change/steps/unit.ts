@@ -223,7 +223,7 @@ export const copyUnitSteps = (
   ),
 ];
 
-export const DISABLE_STEP_ID = 'disable';
+const DISABLE_STEP_ID = 'disable';
 
 /**
  * Returns the step that disables weave at boot on `host`. With `orAway` it counts as done if SSH can't

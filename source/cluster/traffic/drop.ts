@@ -145,7 +145,7 @@ const nameRule = ({ tool, family, table, chain, rule }: Drop): string => {
  * Returns the sentences that quote a rule, and say what it drops and whose it is.
  * `packetsText` names the packets, as in `TCP between containers`.
  */
-export const describeDrop = (drop: Drop, packetsText = TRAFFIC_DESCRIPTIONS[drop.packets]): string => {
+const describeDrop = (drop: Drop, packetsText = TRAFFIC_DESCRIPTIONS[drop.packets]): string => {
   const rule = nameRule(drop);
   const owner = describeOwner(drop);
   if (drop.seenBy === 'reading') {

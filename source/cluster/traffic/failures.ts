@@ -89,7 +89,7 @@ const explains = (fault: PathFault, failure: TrafficFailure): boolean =>
  * Returns the firewall rules on a host that block traffic between containers. It leaves out rules against DNS lookups,
  * and rules against pings where TCP works, since a site may block pings on purpose.
  */
-export const blockingDrops = ({ id, search }: TestedHost, { pairs }: TrafficTest): readonly Drop[] => {
+const blockingDrops = ({ id, search }: TestedHost, { pairs }: TrafficTest): readonly Drop[] => {
   const drops = search?.drops.filter(({ packets }) => packets !== 'lookup') ?? [];
   if (!drops.some(({ packets }) => packets === 'ping')) return drops;
   const blocksPingsOnPurpose = pairs.some(

@@ -18,7 +18,7 @@ export type ContainerFacts = {
 /** The version of a Docker daemon, and the API versions that it accepts. Older snapshots lack `newestApi`. */
 export type Docker = { readonly version: string; readonly oldestApi: string; readonly newestApi?: string };
 
-export const NO_CONTAINER = unknownFact("weave's container was not found", 'unsupported');
+const NO_CONTAINER = unknownFact("weave's container was not found", 'unsupported');
 
 /** Reads `{{json .State}} {{json .HostConfig.RestartPolicy}}` of `docker inspect`. */
 function readContainer(fields: ProbeFields): Known<ContainerFacts> {

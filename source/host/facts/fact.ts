@@ -5,7 +5,7 @@ import { type Known, UNREPORTED, unknownFact } from './known.ts';
 import type { GapSubject } from './subjects.ts';
 
 /** The occasions on which polling reads a fact. */
-export const POLLED = ['always', 'weave-runs', 'weave-stopped'] as const;
+const POLLED = ['always', 'weave-runs', 'weave-stopped'] as const;
 
 /** The declaration of a fact about hosts. Its reading, its gap, its disguise and its tests follow from this. */
 export type Fact<Value> = {

@@ -28,7 +28,7 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
 };
 
 /** Returns a key that is the same for equal obstacles on different hosts: the explanation without host names. */
-export const obstacleKey = (obstacle: Obstacle | null) => messageKey(obstacle?.because(''));
+const obstacleKey = (obstacle: Obstacle | null) => messageKey(obstacle?.because(''));
 
 /** Groups equal obstacles, and returns each once with all hosts that have it. */
 export const groupObstacles = (
