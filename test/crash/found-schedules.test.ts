@@ -440,6 +440,11 @@ it.each([
     'Create cluster: done',
   ],
   [
+    'a version that was just deployed with --rm is a replica by its label, and no job',
+    'seed 200323 peers 3 spares 0 services; 0s service api:majority:rm:compose:crashes all; 100s set-rolling anna; 1s roll-out api h1',
+    'goes on without api-v2-1',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -77,25 +77,35 @@ export const hasEndedLikeItsKind = (workload: Workload, container: SeenContainer
   container.exit.at - container.startedAt < LONG_RUN &&
   countFinishedRuns(workload, container, workload.now - LONG_RUN) > 2;
 
-/** Returns the families of the containers on a host that are services beyond doubt. */
-const establishedFamilies = memoize(
+const serviceNamesOf = ({ name, aliases }: Pick<ListedContainer, 'name' | 'aliases'>): readonly string[] =>
+  [familyOf(name), ...aliases].filter(Boolean);
+
+/** Returns the families and aliases of the containers on a host that are services beyond doubt. */
+const establishedNames = memoize(
   (workload: Workload): ReadonlySet<string> =>
     new Set(
       runningContainers(workload)
         .filter(({ hasRestartPolicy, startedAt }) => hasRestartPolicy || workload.now - startedAt >= LONG_RUN)
-        .flatMap(({ name }) => familyOf(name) || []),
+        .flatMap(serviceNamesOf),
     ),
 );
 
-/** Whether a container is named like a service on another host. Jobs may be so, too, but their likes keep ending. */
-export function isReplica({ name, role }: ListedContainer, own: Workload, all: readonly Workload[]): boolean {
+/** Whether a container is named or labelled like a service on another host. Jobs may be so, too, but their likes keep ending. */
+export function isReplica(container: ListedContainer, own: Workload, all: readonly Workload[]): boolean {
+  const { name, role } = container;
   const family = familyOf(name);
-  if (!all.some((other) => other !== own && establishedFamilies(other).has(family))) return false;
+  const isServedOn = (other: Workload) =>
+    serviceNamesOf(container).some((one) => establishedNames(other).has(one));
+  if (!all.some((other) => other !== own && isServedOn(other))) return false;
   const ended = [
     ...own.exits.values(),
     ...(own.containers ?? []).filter(({ status }) => status === 'exited'),
   ];
-  return role === 'service' || !ended.some((one) => one.name !== name && familyOf(one.name) === family);
+  const likes = new Set(
+    ended.flatMap((one) => (one.name !== name && familyOf(one.name) === family ? one.name : [])),
+  );
+  // A single one may be the version that a deployment has replaced.
+  return role === 'service' || likes.size <= 1;
 }
 
 export function roleOfUnit(unit: RelatedUnit, now: number): Role {

@@ -253,6 +253,13 @@ describe('after the start', () => {
       'block: The container db on h2 no longer exists.',
     ],
     [
+      'nor if it has just replaced an older version',
+      [...db({ ...young, policy: 'rm' }), exitEvent('db1', 0, -30, 'db')],
+      [weave(), exitEvent('db1', 0, -30, 'db')],
+      { onH1: [twin, twin] },
+      'block: The container db on h2 no longer exists.',
+    ],
+    [
       'unless its likes keep ending',
       [...db({ ...young, policy: 'rm' }), ...finished('db')],
       [weave(), ...finished('db')],
