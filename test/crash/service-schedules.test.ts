@@ -127,6 +127,10 @@ const found = {
     827,
     '0s service kv:majority:rare-check:policy all; 0s service api:check:unit:exits h1,h2; 100s restart-all anna; ran:unit-stop#2+0s hang-stop api h1 15s; 90s stop-replica api h1 40s',
   ],
+  'the watchdog of one drain waits for the end of the next': [
+    200464,
+    '0s service api:majority:check:unit:host:relapses all; 0s drains all 120s; 100s restart-all anna; 90s break-after-start h2 200s; seen:drain#3+2s cut anna all 20s',
+  ],
   'one drain is cut off, and a reboot ends the next': [
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',

@@ -184,15 +184,15 @@ export const hookScripts: Readonly<Record<string, Script>> = {
   },
   'hook-drain': async (machine, args) => {
     const { files, world, host } = machine;
-    const { lease } = hookState(machine);
+    const { lease, runAlone } = hookState(machine);
     const [token, mark] = [lease(), `${waitingMark(machine, args)}${world.now}\n`];
     const ended = await drain(machine, args);
     if (ended.code !== 0) return ended;
     files.write(DRAINED, mark, 0o600);
     const watch = () => {
       if (files.read(DRAINED) !== mark || !host.up || !mark.includes(host.bootId)) return;
-      if (token !== undefined && lease() === token) world.after(1_000, watch);
-      else void putBack(machine, args);
+      const holdsLease = token !== undefined && lease() === token;
+      if (holdsLease || !runAlone(() => putBack(machine, args))) world.after(1_000, watch);
     };
     world.after(1_000, watch);
     return ended;
