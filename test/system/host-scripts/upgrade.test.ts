@@ -19,7 +19,7 @@ import {
 } from '../../../source/remote/upgrade.ts';
 import { receiveBytes } from '../../../source/session/transfer.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
-import { stubHost } from '../../support/shell/stub-host.ts';
+import { stubHost, withoutSystemPath } from '../../support/shell/stub-host.ts';
 
 const script = standInScript('weave', '2.9.0');
 const digestOf = (text: string) => parseScriptRelease(text, '').digest;
@@ -164,6 +164,35 @@ it('makes the folder of the script, so that every account can run it', () => {
 it('downloads by wget on a host without curl', () => {
   expect(openHost({ wget: 'echo "$*"' }).run(previewDownload('URL')).stdout).toBe(
     'weave-console-bytes 0\n-nv -t 1 -T 20 -O - URL\n',
+  );
+});
+
+it.each([
+  [
+    'curl, which adds advice on certificates',
+    'curl',
+    "printf 'curl: (60) SSL certificate problem: self-signed certificate\\nMore details here: URL\\n\\nhow to fix it\\n' >&2; exit 60",
+    'curl: (60) SSL certificate problem: self-signed certificate',
+  ],
+  [
+    'wget, whose quotes follow the locale',
+    'wget',
+    `[ "$LC_ALL" = C ] && quote="'" || quote=’; echo "wget: unable to resolve host address \${quote}github.com$quote" >&2; exit 4`,
+    "wget: unable to resolve host address 'github.com'",
+  ],
+])('reports the cause of a failed download by %s', (_, tool, stub, cause) => {
+  const { peer, folder } = openHost({ [tool]: stub, mkdir: '' });
+  const lastError = (command: Command) => {
+    const line = withoutSystemPath(commandLine(command, { sudo: false }));
+    const { stderr } = spawnSync('/bin/sh', ['-c', line], {
+      env: { PATH: `${folder}/bin` },
+      encoding: 'utf8',
+    });
+    return stderr.trimEnd().split('\n').at(-1);
+  };
+  expect(lastError(previewDownload('URL'))).toBe(cause);
+  expect(lastError(placeScript(peer, digestOf(script), { address: 'URL' }))).toBe(
+    `weave-console-reason download-failed ${cause}`,
   );
 });
 

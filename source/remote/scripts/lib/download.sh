@@ -4,9 +4,14 @@
 
 fetch_url() {
   if command -v curl >/dev/null || ! command -v wget >/dev/null; then
-    curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000 "$1"
+    { errors=$(curl -q -fsSL --proto =https --connect-timeout 10 -m 60 --max-filesize 1000000 "$1" 2>&1 >&3); } 3>&1 && return
+    curl_code=$?
+    # Only the last line is reported, and curl adds general advice after the fault of a certificate.
+    printf '%s\n' "$errors" | sed '/^More details here/,$d' >&2
+    return $curl_code
   else
-    wget -nv -t 1 -T 20 -O - "$1"
+    # Only ASCII is reported, and other locales have typographic quotes.
+    LC_ALL=C wget -nv -t 1 -T 20 -O - "$1"
   fi
 }
 
