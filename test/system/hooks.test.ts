@@ -436,6 +436,7 @@ describe('in simulated time', () => {
       async (way) => {
         const { change, calls, heal } = await untilAlone(way);
         expect(calls('h2')).not.toContain('after-start');
+        expect(screenOf(change)).not.toContain('No action needed');
         heal();
         expect((await drive(change, careless)).how).toBe('finished');
         expect(calls('h2').match(/after-start/g)).toHaveLength(1);

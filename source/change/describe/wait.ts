@@ -4,6 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { acceptedAbsentPeers } from '../checks/host-lookup.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
+import { heldHosts } from '../engine/held-hosts.ts';
 import type { Run } from '../engine/run.ts';
 import { type Demand, type FindObstacles, type Obstacle, obstacleLines, silenceOf } from './obstacles.ts';
 import {
@@ -72,7 +73,9 @@ function actionsOf(run: Run, wait: Wait, obstacles: readonly Obstacle[]): readon
 
 /** Builds the panel of a wait. It is calm only while nothing that the console knows speaks against it. */
 export function waitPanel(run: Run, wait: Wait, now: Millis, findObstacles: FindObstacles): DraftPanel {
-  const { title, awaited, seen = [], outlook = '', usualTime = USUAL_TIME } = wait;
+  const { title, awaited, seen = [], outlook = '' } = wait;
+  // The network of a host that stays out of service may never come back by itself.
+  const usualTime = heldHosts(run).length > 0 ? 0 : (wait.usualTime ?? USUAL_TIME);
   const obstacles = obstaclesTo(run, wait, findObstacles);
   const needsPerson = obstacles.length > 0;
   const elapsed = now - wait.since;
