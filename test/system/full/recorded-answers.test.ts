@@ -232,3 +232,14 @@ it.each([
   const answer = { code: 1, stdout: 'gone\n', stderr: '' };
   expect(formOf({ ...answer, ...difference })).not.toEqual(formOf(answer));
 });
+
+it.each([
+  ['progress and the mark of an error', '= pulling a 1 1 0 0 0\nkept\n', 'docker-said gone', true],
+  ['the line after the progress', '= pulling a 1 1 0 0 0\nlost\n', 'docker-said gone', false],
+  ['another field', '= pulled a\nkept\n', 'docker-said gone', false],
+  ['the words of a marked error', 'kept\n', 'docker-said lost', false],
+  ['another reason', 'kept\n', 'pull-stalled gone', false],
+])('an answer of a pull that differs in %s', (_, stdout, reason, hasSameForm) => {
+  const form = formOf({ code: 78, stdout, stderr: `weave-console-reason ${reason}\n` });
+  expect(isDeepStrictEqual(form, formOf({ code: 78, stdout: 'kept\n', stderr: 'gone\n' }))).toBe(hasSameForm);
+});
