@@ -436,7 +436,7 @@ describe('in simulated time', () => {
       async (way) => {
         const { change, calls, heal } = await untilAlone(way);
         expect(calls('h2')).not.toContain('after-start');
-        expect(screenOf(change)).not.toContain('No action needed');
+        expect(screenOf(change)).not.toMatch(/No action needed|Waiting for weave to start/);
         heal();
         expect((await drive(change, careless)).how).toBe('finished');
         expect(calls('h2').match(/after-start/g)).toHaveLength(1);

@@ -8,6 +8,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost, silenceTexts } from '../checks/host-lookup.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
 import { isUnreachable } from '../engine/absence.ts';
+import { heldHosts } from '../engine/held-hosts.ts';
 import { canEndWork, rebootStage, WORK_IS_DONE } from '../engine/maintenance.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
@@ -94,8 +95,10 @@ function sightingOfAbsent({ view }: CheckContext, host: HostAddress): Sighting {
   return { awaited: msg`Waiting for ${hostRef(host)} to reboot.`, seen, isBack: false };
 }
 
-function sightingOfBooted(host: HostAddress, docker: DockerOutage | undefined): Sighting {
-  const awaited = msg`${hostRef(host)} has rebooted. Waiting for ${docker ? 'Docker' : 'weave'} to start.`;
+function sightingOfBooted(run: Run, host: HostAddress, docker: DockerOutage | undefined): Sighting {
+  const isUnlinked = heldHosts(run).some(({ on }) => on === host);
+  const event = docker ? 'Docker to start' : `weave to ${isUnlinked ? 'connect' : 'start'}`;
+  const awaited = msg`${hostRef(host)} has rebooted. Waiting for ${event}.`;
   return { awaited, seen: docker ? [indentedLine(docker.detail)] : [], isBack: true };
 }
 
@@ -109,7 +112,7 @@ function rebootWait(run: Run, step: Step, context: CheckContext, { host, stage, 
   const facts = stage === 'booted' ? lookUpHost(context, host).facts : null;
   const docker = facts && isDockerIn(facts, 'starting') ? dockerOutageOf(facts) : undefined;
   const { awaited, seen, isBack } =
-    stage === 'booted' ? sightingOfBooted(host, docker) : sightingOfAbsent(context, host);
+    stage === 'booted' ? sightingOfBooted(run, host, docker) : sightingOfAbsent(context, host);
   const behind = hostsReachedThrough(context, host);
   const hasMoved = movesDuring(run).some((move) => move.host === host);
   const isOverdue = stage === 'overdue';
