@@ -161,8 +161,13 @@ it.each([
   ],
   [
     'a change does not end as done while a linked peer was left out of its last traffic test',
-    'seed 231 peers 5; 0s drift h1; 70s sync anna h1; sent:write-environment#1 mute anna h4,h3 40s; 0s bridge-down h3 200s',
+    'seed 231 peers 5; 0s drift h1; 70s sync anna h1; sent:write-environment#1 mute anna h4,h3 90s; 0s bridge-down h3 200s',
     'The traffic of 10.0.0.3 10.0.0.4 is not known',
+  ],
+  [
+    'the fault of a peer that answers again during the final check is found',
+    'seed 231 peers 5; 0s drift h1; 70s sync anna h1; sent:write-environment#1 mute anna h4,h3 40s; 0s bridge-down h3 200s',
+    "align leaves: Containers on 10.0.0.3 can't reach other hosts",
   ],
   [
     'a host is added while an upgrade rests, and the peers run two versions',

@@ -17,6 +17,9 @@ export type DriveParts = SeatParts & {
   readonly reboot: (address: string) => void;
 };
 
+/** How long (ms) a final check may take whose screen says that it tests again. */
+const RETESTS_TAKE = 90_000;
+
 /**
  * A careless person at a change: accepts every warning, calls any peer dead, retries, skips what is stuck, and presses `y` out of
  * turn. They never override a check. Resolves with what stood in the way, or null if the change is finished.
@@ -78,7 +81,8 @@ export const drive = async (change: ActiveChange, parts: DriveParts): Promise<st
       log.say(`${turn.who} skips ${why()}`);
       return skip();
     }
-    if (waited < patience + (isUnderWay ? step.wait.stableFor + 15_000 : 0)) return;
+    const usualTime = step.wait.stableFor + (run.retests ? RETESTS_TAKE : 15_000);
+    if (waited < patience + (isUnderWay ? usualTime : 0)) return;
     obstacle = why();
     change.send({ kind: 'pause' });
   });

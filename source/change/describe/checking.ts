@@ -17,7 +17,7 @@ import type { Wait } from './wait.ts';
 const DETAILS_AFTER: Millis = 2_000;
 
 /** Says what is being checked before a step. */
-function checkingText(run: Run, step: Step): Message {
+function checkingText(run: Run, step: Step, since: Millis): Message {
   if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
   if (run.at === 0) return 'Checking all hosts once more before the first step.';
   const phase = run.phases[run.at];
@@ -25,6 +25,8 @@ function checkingText(run: Run, step: Step): Message {
     return 'Checking that nothing has failed while the question was open. The step then begins.';
   if (run.drained.length > 0)
     return 'Checking that nothing has failed during the drain. The step then goes on.';
+  const retested = run.retests?.filter((retest) => retest.since === since).map(({ host }) => host) ?? [];
+  if (retested.length > 0) return msg`Testing the traffic again, because ${listHosts(retested)} may be back.`;
   if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
   const title = currentTask(run)?.title ?? step.title;
   if (step.job && !beginsJob(step)) return msg`Checking what the host has done: ${lowerFirst(title)}`;
@@ -49,7 +51,7 @@ export function checkingWait(run: Run, step: Step, since: Millis, now: Millis): 
   const pending = now - since >= DETAILS_AFTER ? pendingWork(run, step, since) : [];
   return {
     title: 'checking',
-    awaited: checkingText(run, step),
+    awaited: checkingText(run, step, since),
     since,
     // The checks themselves say what is wrong with a host, and a question may follow.
     hosts: [],

@@ -13,6 +13,7 @@ import { hasDrainLapsed } from './drain.ts';
 import { outcomeFromJob } from './job.ts';
 import { followReboot } from './maintenance.ts';
 import { isAccepted, runPreconditions, stepCommand, unresolvedChecks } from './preconditions.ts';
+import { retestReturnedHosts } from './retest.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
 import { markStepVerified } from './run-steps.ts';
 import { allSteps, type RunUpdate, withPhase } from './run-update.ts';
@@ -208,7 +209,10 @@ export const evaluateStep = (
   // A step that only runs checks needs no confirmation. A plan holds no lock, and so stays at its pre-check.
   if (step.action.kind === 'check-only' && run.lock.kind === 'held') {
     const wasAlreadyDone = false;
-    return markStepVerified(run, step, context, wasAlreadyDone, checks);
+    return (
+      retestReturnedHosts(run, step, context, now) ??
+      markStepVerified(run, step, context, wasAlreadyDone, checks)
+    );
   }
   return startOrAsk(run, step, context, phase, checks, now);
 };

@@ -137,6 +137,17 @@ type SentDrain = DrainCommand & {
   readonly isStale?: true;
 };
 
+/** A repeat of the final check for the sake of one host, which began at `since`. */
+export type Retest = {
+  readonly host: HostAddress;
+  /**
+   * `missed`: it answers, and was not in the test. `only-linked`: so far only the other peers see it.
+   * `failed`: it was absent and has not passed, perhaps because its links are still coming up.
+   */
+  readonly cause: 'missed' | 'only-linked' | 'failed';
+  readonly since: Millis;
+};
+
 /** The state of a change in progress. It is immutable: `transition` returns the next state. */
 export type Run = {
   readonly id: string;
@@ -173,6 +184,8 @@ export type Run = {
   readonly skipping: ReadonlyMap<string, string>;
   /** The steps at which the operator went on without an application, in this session. */
   readonly waivedAt?: readonly string[];
+  /** Why the final check was repeated, in this session. See `retest.ts`. */
+  readonly retests?: readonly Retest[];
   /** Whether a pause was requested while a command ran. The run pauses once that step is complete. */
   readonly pausing: boolean;
   /** Set if the run ended before its last step for good: by the operator, or for lack of a host that it relies on. */

@@ -134,6 +134,8 @@ export type StepTraffic = {
    * early, while the step that started weave there is still being verified.
    */
   readonly mayReuse?: boolean;
+  /** Set for the last test of a change, which also covers the hosts that were left out and are back. */
+  readonly isFinal?: true;
 };
 
 /** An action that changes no host, so that the preconditions are all that its step does. */

@@ -96,7 +96,8 @@ function captureRemainingProblems(
 /** Makes the final check test all traffic, and save what is still wrong then. */
 export const withFinalTest = (final: Step, scope: TrafficScope, resetHosts: readonly HostAddress[]): Step => {
   const { after, changesMembers } = scope;
-  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: changesMembers } } as const;
+  const traffic = { hosts: after, mayReuse: changesMembers, isFinal: true } as const;
+  const action = { kind: 'check-only', traffic } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
   return alsoSaving({ ...final, action, preconditions }, (context) =>
     captureRemainingProblems(context, scope, resetHosts),

@@ -43,14 +43,16 @@ type PassedTest = {
 };
 
 /** Returns what to test for a step: its hosts whose weave answers, and in any case the one that it is about. */
-const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, context: CheckContext): TestRequest => {
+const requestFor = (traffic: StepTraffic, context: CheckContext): TestRequest => {
+  const { hosts, only, withOtherPairs, isFinal } = traffic;
+  const wanted = isFinal ? hosts : withoutLeftOutHosts(context, hosts);
   const answering = new Set(
     allHosts(context.view)
       .filter(currentReport)
       .map(({ peer }) => peer.address),
   );
   return {
-    hosts: withoutLeftOutHosts(context, hosts).filter((id) => id === only || answering.has(id)),
+    hosts: wanted.filter((id) => id === only || answering.has(id)),
     only: withOtherPairs ? undefined : only,
   };
 };

@@ -7,7 +7,7 @@ import type { Run } from '../../../source/change/engine/run.ts';
 import type { Task } from '../../../source/change/engine/tasks.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
-import { endState, type SavedState } from '../../../source/change/saved-state.ts';
+import { changeState, endState, type SavedState } from '../../../source/change/saved-state.ts';
 import { trafficOf } from '../../../source/change/steps/step.ts';
 import type { LinkFault } from '../../../source/cluster/link-states.ts';
 import type { TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
@@ -123,6 +123,20 @@ describe('traffic', () => {
   ])('after a start %s', (_, before, after, level) => {
     for (const step of [`traffic:${H2}`, 'summary'])
       expect(said(step, 'traffic', tested(after, baseline(before)))).toMatch(new RegExp(`^${level}:`));
+  });
+
+  it.each([
+    ['passes', fine, 'pass: Containers can reach other hosts'],
+    ['fails', cutOff, 'unchecked: Traffic is no worse than before the change, apart from that of h2.'],
+    [
+      'is not known',
+      untested,
+      'unchecked: Traffic is no worse than before the change, apart from that of h2.',
+    ],
+    ['passes while others fail', trafficTestOf(ids, failing('none', H4, H5)), 'block: '],
+  ])('of a host that was left out never blocks by itself, if it %s', (_, test, expected) => {
+    const saved = changeState.write({ absentPeers: [H2], leftOutHosts: [H2] });
+    expect(said('summary', 'traffic', tested(test, saved))).toContain(expected);
   });
 
   it.each([

@@ -20,7 +20,7 @@ import {
   trafficVerdict,
 } from '../../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { defineState, listField, type SavedState } from '../../saved-state.ts';
+import { changeState, defineState, listField, type SavedState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check } from '../check.ts';
 import {
   block,
@@ -125,6 +125,27 @@ export const withoutContainerFaults = (
   ),
 });
 
+/** Returns the test with only the faults that can hold a change up. */
+const withOnlyNewFaults = (test: TrafficTest, saved: SavedState): TrafficTest =>
+  withoutContainerFaults(withoutOldFaults(test, saved), () => true);
+
+/** Whether a test shows that the traffic of one host is no worse than before the change. */
+export function hasPassedTest(test: TrafficTest, id: HostAddress, saved: SavedState): boolean {
+  const { hosts, pairs } = withOnlyNewFaults(test, saved);
+  const ofHost = {
+    ...test,
+    hosts: hosts.filter((host) => host.id === id),
+    pairs: pairs.filter(({ from, to }) => from === id || to === id),
+  };
+  return trafficVerdict(ofHost) === 'ok';
+}
+
+const withoutHosts = (test: TrafficTest, ids: readonly HostAddress[]): TrafficTest => ({
+  ...test,
+  hosts: test.hosts.filter(({ id }) => !ids.includes(id)),
+  pairs: test.pairs.filter(({ from, to }) => !ids.includes(from) && !ids.includes(to)),
+});
+
 /** How many faults are named, besides the hosts that are cut off. */
 const MAX_TITLES = 4;
 
@@ -212,15 +233,23 @@ export const warnOfTrafficFaults = (summary: string): Check =>
     return warn(joinMessages(["This change can't prove all traffic.", ...untested]));
   });
 
-/** Checks that the traffic has no fault that it didn't have before the change. */
+/**
+ * Checks that the traffic has no fault that it didn't have before the change. A host that was left out never blocks: it
+ * may need the steps that it has missed, which only a later change can make up for. The end of the change names its faults.
+ */
 export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) => {
-  const onEveryHost = () => true;
-  const testWithNewFaults = withoutContainerFaults(withoutOldFaults(test, context.saved), onEveryHost);
+  const { leftOutHosts = [] } = changeState.read(context.saved);
+  const testWithNewFaults = withoutHosts(withOnlyNewFaults(test, context.saved), leftOutHosts);
   const faults = describeTrafficFaults(testWithNewFaults, context);
   const untested = describeUntested(testWithNewFaults);
   if (faults.length > 0) return faultResult(block, faults);
   if (untested.length > 0) return inconclusive(joinMessages(untested));
-  return trafficVerdict(test) === 'ok' ? null : unchecked('Traffic is no worse than before the change.');
+  if (trafficVerdict(test) === 'ok') return null;
+  const failed = test.hosts.filter(
+    ({ id }) => leftOutHosts.includes(id) && !hasPassedTest(test, id, context.saved),
+  );
+  const exception = failed.length > 0 ? msg`, apart from that of ${listHosts(failed)}` : '';
+  return unchecked(msg`Traffic is no worse than before the change${exception}.`);
 });
 
 /** The hosts after whose start the traffic still had a fault from before the change. */
