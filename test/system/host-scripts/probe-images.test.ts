@@ -18,6 +18,8 @@ function read(lines: string, files: Files = {}, extras: ProbeOptions = { starts:
       'show weave.service'*) printf '%s\\n' LoadState=loaded FragmentPath={}/unit DropInPaths={}/drop-in 'EnvironmentFiles={}/env (ignore_errors=no)' ;;
       show-environment) cat {}/manager ;;
       'cat -- install.service') echo '# /etc/install.service'; cat {}/install ;;
+      'cat -- missing.service') exit 1 ;;
+      'cat -- slow.service') exit 124 ;;
     esac`,
     docker: `case $1 in
       images) printf '%s\\n' 'busybox:latest 1' 'docker.io/corp/weavedb:latest 2' 'corp/weave:7 3' ;;
@@ -114,7 +116,11 @@ describe('what a start fetches', () => {
       { install: '[Service]\nExecStart=weave setup\nRemainAfterExit=yes\n' },
       ['boot install.service:2 weave setup'],
     ],
+    ['no service that is missing', `${LAUNCH}\n[Unit]\nRequires=missing.service`, {}, []],
   ])('follows %s', (_, lines, files, expected) => expect(read(lines, files).fetches).toEqual(expected));
+
+  it("is unknown if a required service can't be read", () =>
+    expect(read(`${LAUNCH}\n[Unit]\nRequires=slow.service`).fetches).toBeUndefined());
 
   it('is also read on a peer that only supplies a new host', () =>
     expect(read(`ExecStartPre=weave setup\n${LAUNCH}`, {}, { upgrade: true }).fetches).toEqual([

@@ -48,8 +48,9 @@ emit_fetches() {
   done
   unset IFS
   for other in $required; do
-    # A unit that doesn't exist has no text.
-    text=$($sudo $timeout systemctl cat -- "$other" | sed 's|^# \(/[^ ]*\)$|=> \1|')
+    # A unit that doesn't exist has no text, and gives exit code 1.
+    text=$($sudo $timeout systemctl cat -- "$other") || [ $? = 1 ] || { emit_unknown fetches-known failed 'systemctl cat'; return; }
+    text=$(printf '%s\n' "$text" | sed 's|^# \(/[^ ]*\)$|=> \1|')
     follow_start "$text" || { emit_unknown fetches-known failed awk; return; }
     case $followed in remains*) emit_followed boot ;; *) emit_followed start ;; esac
   done
