@@ -450,6 +450,11 @@ it.each([
     'goes on without api-v2-1',
   ],
   [
+    "a removed host doesn't get the entry of another dead peer by the way they are numbered",
+    'seed 200203 peers 4 names two-networks literal; 0s die h4; 70s remove-dead anna h4; ran:weave-rmpeer#1+0.3s die h1',
+    'dora plans reclaim-peer 10.0.0.1',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -80,7 +80,8 @@ function findEntriesOfSilentHosts(
 
   // The rest are guesses: by what an earlier change took the host for, by the entry's name, by the nickname of the peer
   // there, and by how the hosts are numbered.
-  const logged = hosts.flatMap(loggedChanges).flatMap(({ leaving, joining }) => [...leaving, ...joining]);
+  const changes = hosts.flatMap(loggedChanges);
+  const logged = changes.flatMap(({ leaving, joining }) => [...leaving, ...joining]);
   grant(logged.map(({ word, address }) => ({ id: word, key: address, evidence: GUESSED })));
   grant(
     index.entries().flatMap((entry) => {
@@ -99,7 +100,13 @@ function findEntriesOfSilentHosts(
         .map(({ key }) => ({ id: host.peer.address, key, evidence: GUESSED })),
     ),
   );
-  const byNumbering = inferFromNumbering(hosts).map(([key, id]) => ({ id, key, evidence: GUESSED }));
+  // The log knows better than the numbers where a removed host was, even if that entry has left PEERS with it.
+  const removed = new Set(
+    changes.flatMap(({ ending, leaving }) => (ending === 'finished' ? leaving.map(({ word }) => word) : [])),
+  );
+  const byNumbering = inferFromNumbering(hosts).flatMap(([key, id]) =>
+    removed.has(id) ? [] : { id, key, evidence: GUESSED },
+  );
   grant(byNumbering);
   // A host whose guessed entry has gone to another gets the one that this has left, so that both remain members.
   grant(
