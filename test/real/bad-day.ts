@@ -125,7 +125,7 @@ export async function haveBadDay(site: Site, plot: Plot, faults: readonly Fault[
       isKilled ||
       LOST_ROUTE.test(boxText(screen.text())) ||
       (outages.size === 0 &&
-        new RegExp(` ${peers.length} of ${peers.length} .*lock free.*: actions`).test(text)),
+        new RegExp(` ${peers.length} of ${peers.length}[ ,].*lock free.*: actions`).test(text)),
     areDead: !plot.target.isUp || faults.some(({ kind }) => kind === 'death'),
     patience: PATIENCE,
     onAnswer: (text) => operator.see(text),
