@@ -455,6 +455,11 @@ it.each([
     'dora plans reclaim-peer 10.0.0.1',
   ],
   [
+    'a new cluster whose majority has died after weave was started is primed without them',
+    'seed 200283 peers 4 spares 0 new names two-networks literal; 70s create-encrypted anna; sent:unit-enable-now#1 die h4; ran:write-environment#1 die receiver',
+    'Prime db1: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -27,11 +27,12 @@ import {
   removedPeerName,
   weavePeerName,
 } from '../host-lookup.ts';
+import { withAdviceIfTooFew } from '../membership/dead-founders.ts';
 import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../membership/peers.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
-import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import { block, type CheckIssue, inconclusive, warn } from '../result.ts';
 import { symptomId } from '../symptoms.ts';
 
 // Checks of the ring. Each peer reports its own copy. An entry is a range of addresses, identified by the first of
@@ -75,26 +76,36 @@ export const sameRing = (
   ids: readonly HostAddress[],
   { orNone: allowsNoRing = false, byTokens: ignoresConnectionErrors = false }: RingOptions = {},
 ): Check =>
-  reportsCheck(ids, symptomId('same-ring'), 'All peers agree on who owns which addresses', (reports) => {
-    // A connection fails as `seeded-apart` if the rings at its two ends were created independently.
-    const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
-    if (refusing.length > 0 && !ignoresConnectionErrors) {
-      const advice = msg`Heal the split first: ${consoleCommand('heal')}.`;
-      return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. ${advice}`;
-    }
-    const { sides, without: withoutRing } = groupByOwnership(reports);
-    if (sides.length === 0)
-      return allowsNoRing ? null : 'No addresses are allocated yet: weave prime must finish first.';
-    const cutOff = cutOffFromRing(reports);
-    if (cutOff.length > 0) return describeCutOffFromRing(cutOff);
-    if (withoutRing.length > 0)
-      return msg`${hostsWithVerb(withoutRing, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
-    // Each side is a group of peers that agree, so one peer can speak for it.
-    const first = sides[0]?.[0];
-    const second = sides[1]?.[0];
-    if (first === undefined || second === undefined) return null;
-    return msg`${describeRingDisagreement(first, second)}. Wait a few seconds; if it stays, see the findings.`;
-  });
+  reportsCheck(
+    ids,
+    symptomId('same-ring'),
+    'All peers agree on who owns which addresses',
+    (reports, context) => {
+      // A connection fails as `seeded-apart` if the rings at its two ends were created independently.
+      const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
+      if (refusing.length > 0 && !ignoresConnectionErrors) {
+        const advice = msg`Heal the split first: ${consoleCommand('heal')}.`;
+        return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. ${advice}`;
+      }
+      const { sides, without: withoutRing } = groupByOwnership(reports);
+      if (sides.length === 0)
+        return allowsNoRing
+          ? null
+          : withAdviceIfTooFew(
+              context,
+              block('No addresses are allocated yet: weave prime must finish first.'),
+            );
+      const cutOff = cutOffFromRing(reports);
+      if (cutOff.length > 0) return describeCutOffFromRing(cutOff);
+      if (withoutRing.length > 0)
+        return msg`${hostsWithVerb(withoutRing, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+      // Each side is a group of peers that agree, so one peer can speak for it.
+      const first = sides[0]?.[0];
+      const second = sides[1]?.[0];
+      if (first === undefined || second === undefined) return null;
+      return msg`${describeRingDisagreement(first, second)}. Wait a few seconds; if it stays, see the findings.`;
+    },
+  );
 
 /**
  * Returns the owners of addresses whose peer names belong to none of the hosts `ids`. The peer name of a host

@@ -33,6 +33,7 @@ import { canMakeBridge } from '../service/bridge.ts';
 import { scriptsInUse } from '../service/installation.ts';
 import type { CopySourceLookup } from '../service/obstacles.ts';
 import { willStartWithCopy } from '../service/start.ts';
+import { DEAD_FOUNDER_ADVICE, withAdviceIfTooFew } from './dead-founders.ts';
 
 // Checks of new `hosts` before their first start of weave. `members` are the peers of the cluster that they join, and
 // are empty if the hosts form a new cluster.
@@ -157,8 +158,9 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
         return wrongChange(msg`Weave on ${listHosts(running)} belongs to a cluster already. ${advice}`);
       }
       const advice = msg`To finish that cluster: ${consoleCommand('prime', hostRef(running[0]?.id))}.`;
-      return wrongChange(
-        msg`Weave runs on ${listHosts(running)} already, and has no addresses yet. ${advice}`,
+      return withAdviceIfTooFew(
+        context,
+        wrongChange(msg`Weave runs on ${listHosts(running)} already, and has no addresses yet. ${advice}`),
       );
     }
     return checkHostFacts(context, id, ({ unit, container }) => {
@@ -217,12 +219,7 @@ function foundersReachable(hosts: readonly HostAddress[]): Check {
   const run: Check['run'] = (context) => {
     const result = reachable.run(context);
     if (result.level !== 'block') return result;
-    return {
-      ...result,
-      details: [
-        'If a host is dead for good, take it out of the config, and out of PEERS on any host that has it.',
-      ],
-    };
+    return { ...result, details: [DEAD_FOUNDER_ADVICE] };
   };
   return { ...reachable, run };
 }
