@@ -5,6 +5,7 @@ import type { Log } from '../log.ts';
 import type { Host } from '../world/host.ts';
 import type { Call } from '../world/job-script.ts';
 import { type Change, type History, lockFileOn, named } from './history.ts';
+import { isDrained } from './hooks.ts';
 
 /** A person's yes to one command on one host. `command`: null for the later hosts of a group. */
 export type Permit = { readonly on: string | null; readonly command: Command | null };
@@ -28,8 +29,9 @@ export type Turn = {
   outage?: readonly string[];
   /** The hosts that were sent a drain ahead of their stop. */
   drained?: readonly Host[];
-  /** When the console was killed, or told to pause. A drain that is confirmed later takes that back. */
+  /** When the console was killed, or told to pause. A drain that is confirmed later takes that back, unless it only renews one. */
   leftAt?: number;
+  hasPutBack?: boolean;
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
   /** The person has gone on without a host, which may end the change. */
@@ -72,7 +74,9 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     );
     if (!isDrain && !isPutBack) turn.permits = turn.permits.filter((one) => one !== permit);
     if (isDrain) turn.drained = [...(turn.drained ?? []), host];
-    if (isDrain && (turn.decidedAt ?? 0) > (turn.leftAt ?? Infinity)) turn.leftAt = undefined;
+    if (isPutBack) turn.hasPutBack = true;
+    const isNewDrain = isDrain && (turn.hasPutBack || !isDrained(host));
+    if (isNewDrain && (turn.decidedAt ?? 0) > (turn.leftAt ?? Infinity)) turn.leftAt = undefined;
     const isCovered = covered.delete(`${change.id} ${host.id} ${name}`);
     if (
       permit &&
