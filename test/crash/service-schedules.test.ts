@@ -131,6 +131,10 @@ const found = {
     200464,
     '0s service api:majority:check:unit:host:relapses all; 0s drains all 120s; 100s restart-all anna; 90s break-after-start h2 200s; seen:drain#3+2s cut anna all 20s',
   ],
+  'after-start is edited during a reboot, and so needs a key': [
+    10000246,
+    '0s service kv:majority:rare-check:policy:attach:compose all; 0s drains all 15s; 100s patch-day anna; ran:unit-stop#1+0s stop-replica kv h2 40s; 1s break-after-start h2 300s; seen:drain#1+8s reboot h1 25s',
+  ],
   'one drain is cut off, and a reboot ends the next': [
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',

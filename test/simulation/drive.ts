@@ -14,6 +14,7 @@ export type DriveParts = SeatParts & {
   readonly skips: boolean;
   readonly alwaysReboots: boolean;
   readonly isDrained: (address: string) => boolean;
+  readonly afterStartOf: (address: string) => string | null;
   readonly reboot: (address: string) => void;
 };
 

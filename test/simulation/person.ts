@@ -2,6 +2,7 @@ import { UsageProblem } from '../../source/base/text/usage-problem.ts';
 import { chooseKind } from '../../source/change/procedures/index.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Random } from '../../source/demo/world/random.ts';
+import { hookPath } from '../../source/host/hooks.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
 import { followNewPeers } from '../../source/session/new-peers.ts';
@@ -226,6 +227,7 @@ export class Person {
       alwaysReboots: this.#site.hasReturns,
       addressOf: (word) => addressOf(hosts, word),
       isDrained: (address) => isDrained(hostAt(address)),
+      afterStartOf: (address) => hostAt(address).machine.files.read(hookPath('after-start')),
       reboot: (address) => reboot(hostAt(address), 11_000),
     });
   }

@@ -69,6 +69,11 @@ export const plants = {
     right: "(before.pausing && startPutBack(before, { kind: 'pause' }, now)) || checkAgain(before)",
     wrong: 'checkAgain({ ...before, pausing: false })',
   },
+  'return-asks': {
+    file: 'source/change/turn/confirmation.ts',
+    right: '|| isConfirmedHook(context, id)',
+    wrong: '',
+  },
   'quiet-debt': { file: 'source/change/history/next-steps.ts', right: '...describeDebts(run),', wrong: '' },
   'password-on-record': {
     file: 'source/change/procedures/params/password.ts',

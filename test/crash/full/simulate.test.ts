@@ -36,6 +36,7 @@ const searches: Record<
     | 'blind-wait'
     | 'hasty-alarm'
     | 'pause-ignored'
+    | 'return-asks'
     | 'downtime-from-first-attempt'
     | 'short-downtime'
   >,
@@ -121,11 +122,13 @@ it.each([
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });
 
-it('notices the planted fault pause-ignored', async () => {
-  const events = '0s drains all 15s; 100s maintain anna h1; seen:drain#1+0s pause anna';
-  const schedule = `seed 1 peers 3 spares 0 services; ${events}`;
-  expect((await simulate('--plant=pause-ignored', '--schedule', schedule)).stdout).toContain(
-    'VIOLATION of put-back: ',
+it.each([
+  ['pause-ignored', 'put-back', 'maintain anna h1; seen:drain#1+0s pause anna'],
+  ['return-asks', 'no-key', 'patch-day anna'],
+])('notices the planted fault %s', async (plant, invariant, events) => {
+  const schedule = `seed 1 peers 3 spares 0 services; 0s drains all 15s; 100s ${events}`;
+  expect((await simulate(`--plant=${plant}`, '--schedule', schedule)).stdout).toContain(
+    `VIOLATION of ${invariant}: `,
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

@@ -24,7 +24,7 @@ const RETRY_WAITS = [5_000, LONGEST_WAIT + 10_000, LONGEST_WAIT + 10_000];
  * waiting for it. Resolves with what stood in the way, or null if the change is finished.
  */
 export const driveUnderServices = async (change: ActiveChange, parts: DriveParts): Promise<string | null> => {
-  const { turn, process, history, log, reboot, addressOf, isDrained } = parts;
+  const { turn, process, history, log, reboot, addressOf, isDrained, afterStartOf } = parts;
   const seat = takeSeat(change, parts);
   const readingTime = process.random() < 0.4 ? 0 : 14_000 * process.random();
   /** Such a person says no to a warning in a drain, and gives up where after-start fails. */
@@ -32,6 +32,8 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
   const [retries, worked] = [new Map<string, number>(), new Set<string>()];
   /** The host that is owed after-start since its reboot, as long as nothing has gone wrong. */
   let rebooted: string | null = null;
+  /** The file of after-start as it was at the last stop. An edited one must be confirmed again. */
+  let confirmedHook: string | null = null;
   let obstacle = 'It was paused.';
 
   await seat.untilEnded(() => {
@@ -47,12 +49,14 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
       return reboot(rebooted);
     }
     if (phase.phase === 'ready') {
-      if (rebooted && isDrained(rebooted) && !step.id.startsWith('containers:'))
+      const isOwed = rebooted && isDrained(rebooted) && afterStartOf(rebooted) === confirmedHook;
+      if (isOwed && !step.id.startsWith('containers:'))
         log.violate(
           'no-key',
           `After its reboot, ${rebooted} stays drained until somebody confirms ${step.id}.`,
         );
       if (stopsWeave(step) && seat.waited() < readingTime) return;
+      if (stopsWeave(step) && step.on !== null) confirmedHook = afterStartOf(addressOf(step.on));
       return seat.confirm(step, phase);
     }
     if (hostsInTheWay(run).length > 0 && seat.waited() > ABSENCE_WAIT) {
