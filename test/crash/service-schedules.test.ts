@@ -135,6 +135,14 @@ const found = {
     10000246,
     '0s service kv:majority:rare-check:policy:attach:compose all; 0s drains all 15s; 100s patch-day anna; ran:unit-stop#1+0s stop-replica kv h2 40s; 1s break-after-start h2 300s; seen:drain#1+8s reboot h1 25s',
   ],
+  'the last replica that serves was just deployed, and another has yet to start': [
+    10000430,
+    '0s service kv:attach all; 0s hooks all; 100s upgrade anna; seen:drain#1+0s hang-start kv h2 900s; 90s hang-start kv h3 900s; 97s redeploy kv h1',
+  ],
+  'the only other replica of a service was just deployed under a name with its version': [
+    10000573,
+    '0s service kv:host:exits h1,h3; 100s restart-all anna; 90s roll-out kv h3',
+  ],
   'one drain is cut off, and a reboot ends the next': [
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',

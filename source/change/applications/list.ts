@@ -80,22 +80,26 @@ export const hasEndedLikeItsKind = (workload: Workload, container: SeenContainer
 const serviceNamesOf = ({ name, aliases }: Pick<ListedContainer, 'name' | 'aliases'>): readonly string[] =>
   [familyOf(name), ...aliases].filter(Boolean);
 
-/** Returns the families and aliases of the containers on a host that are services beyond doubt. */
-const establishedNames = memoize(
-  (workload: Workload): ReadonlySet<string> =>
-    new Set(
-      runningContainers(workload)
-        .filter(({ hasRestartPolicy, startedAt }) => hasRestartPolicy || workload.now - startedAt >= LONG_RUN)
-        .flatMap(serviceNamesOf),
-    ),
-);
+/** Returns the families and aliases of the containers that run on a host, and of those that are services beyond doubt. */
+const namesOn = memoize((workload: Workload) => {
+  const running = runningContainers(workload);
+  const established = running.filter(
+    ({ hasRestartPolicy, startedAt }) => hasRestartPolicy || workload.now - startedAt >= LONG_RUN,
+  );
+  return {
+    running: new Set(running.flatMap(serviceNamesOf)),
+    established: new Set(established.flatMap(serviceNamesOf)),
+  };
+});
 
 /** Whether a container is named or labelled like a service on another host. Jobs may be so, too, but their likes keep ending. */
 export function isReplica(container: ListedContainer, own: Workload, all: readonly Workload[]): boolean {
-  const { name, role } = container;
+  const { name, role, hasCheck } = container;
   const family = familyOf(name);
+  // One of the two must be a service beyond doubt, which a passed check doesn't prove. The other may just have been deployed.
+  const kind = role === 'service' && !hasCheck ? 'running' : 'established';
   const isServedOn = (other: Workload) =>
-    serviceNamesOf(container).some((one) => establishedNames(other).has(one));
+    serviceNamesOf(container).some((one) => namesOn(other)[kind].has(one));
   if (!all.some((other) => other !== own && isServedOn(other))) return false;
   const ended = [
     ...own.exits.values(),

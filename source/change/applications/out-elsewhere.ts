@@ -88,10 +88,12 @@ function isMissed(down: SeenContainer, workload: Workload, atStake: readonly AtS
     (one.image !== image || one.aliases.some((alias) => aliases.includes(alias)));
   if (hasRestartPolicy) return !running.some(isSuccessor) && findTie(down, atStake) !== undefined;
   // A job leaves many of its kind.
-  const isJob = status === 'exited' && exit.code === 0 && namesakes.some((one) => one.image === image);
+  const hasFinished = status === 'exited' && exit.code === 0;
+  const isJob = hasFinished && namesakes.some((one) => one.image === image);
   const ranLong = exit.at - startedAt >= LONG_RUN;
-  const isTwin = (other: AtStake) =>
-    (ranLong || other.role === 'service') && other.image === image && sharesName(down, other);
+  // A replica that was just deployed is too young to prove that it is a service.
+  const isService = ({ role }: AtStake) => ranLong || role === 'service' || (role === 'new' && !hasFinished);
+  const isTwin = (other: AtStake) => isService(other) && other.image === image && sharesName(down, other);
   return !isJob && running.length === 0 && atStake.some(isTwin);
 }
 

@@ -78,4 +78,5 @@ export const ownerOf = ({ units }: Workload, { unit }: Pick<ContainerState, 'uni
   unit === null ? undefined : units?.get(unit);
 
 /** Returns a name without the numbers and ids that tell replicas, versions or runs apart. */
-export const nameStem = (name: string): string => name.replace(/[\da-f]{8,}|\d+/g, '');
+export const nameStem = (name: string): string =>
+  name.replace(/[\da-f]{8,}|(?:(?<=[-_])v)?\d+/g, '').replace(/[-_]+(?=[-_.]|$)/g, '');
