@@ -76,6 +76,14 @@ function isMeasured({ application, current, verdict, isNewcomer }: Comparison, {
   );
 }
 
+/** Whether a container ran on beside its replacement, whose start then ends no downtime. */
+function wasRolledOver({ application, current }: Comparison, { workload }: Scene): boolean {
+  if (!isContainer(application) || current === undefined || current.id === application.id) return false;
+  const left = workload.containers?.find(({ id }) => id === application.id);
+  const endedAt = (left?.exit ?? workload.exits.get(application.id))?.at ?? 0;
+  return endedAt > current.startedAt;
+}
+
 const isDown = ({ verdict }: Comparison): boolean => ['failed', 'recovering', 'lost'].includes(verdict.state);
 
 /** Returns the downtime of an application after this comparison, given the one that was `open`; null if it has none. */
@@ -90,12 +98,15 @@ function measure(one: Comparison, open: Downtime | undefined, scene: Scene): Dow
   if (isDown(one)) return { name, since, seconds: null, isUpperBound: start.isUpperBound };
   const uptime = 'uptime' in verdict ? verdict.uptime : undefined;
   if (uptime === undefined) return open ?? null;
+  const isRollover = wasRolledOver(one, scene);
   // On another host, health checks that Docker has forgotten are no sign of an outage.
   const isSign =
-    uptime.since > scene.joinedAt && (scene.baseline.stop !== 'elsewhere' || !uptime.isUpperBound);
+    !isRollover &&
+    uptime.since > scene.joinedAt &&
+    (scene.baseline.stop !== 'elsewhere' || !uptime.isUpperBound);
   if (uptime.since <= since || !(open || isSign)) return null;
   const end = servingSince(one, uptime, scene);
-  const isUpperBound = start.isUpperBound || end.isUpperBound;
+  const isUpperBound = start.isUpperBound || end.isUpperBound || isRollover || undefined;
   return { name, since, seconds: Math.ceil((end.since - since) / 1000), isUpperBound };
 }
 
