@@ -143,6 +143,14 @@ const found = {
     10000573,
     '0s service kv:host:exits h1,h3; 100s restart-all anna; 90s roll-out kv h3',
   ],
+  'a new version takes over while the old one still serves': [
+    10000805,
+    '0s service kv:rare-check:policy h2,h3; 100s restart-all anna; ran:unit-stop#2+4s roll-out kv h2',
+  ],
+  'Docker delays the restart of what has crashed during a long maintenance': [
+    10000813,
+    '0s service kv:majority:policy:crashes all; 100s patch-day anna; ran:unit-stop#1+0s crash anna; ran:unit-stop#1+25s resume ben',
+  ],
   'one drain is cut off, and a reboot ends the next': [
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',

@@ -179,10 +179,19 @@ function wasDeletedByOthers(before: ListedContainer, host: HostPair): boolean {
   );
 }
 
+/** Docker doubles the delay after each crash, up to a minute. So it may not have tried since weave is back. */
+function judgeRestarting(
+  { exit }: SeenContainer,
+  { baseline: { stop, stoppedAt, backAt } }: HostPair,
+): Verdict {
+  return stop !== 'elsewhere' && exit.at >= stoppedAt && exit.at < (backAt ?? 0)
+    ? { state: 'recovering', says: 'has crashed without weave, and Docker restarts it within a minute' }
+    : { state: 'failed', says: `keeps failing (exit code ${exit.code})` };
+}
+
 function judgeStopped(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): Verdict {
   const { workload } = host;
-  if (left?.status === 'restarting')
-    return { state: 'failed', says: `keeps failing (exit code ${left.exit.code})` };
+  if (left?.status === 'restarting') return judgeRestarting(left, host);
   if (hasFinished(before, left, host) || (left && provesToBeJob(before, left, host))) return ENDED;
   if (left?.status === 'paused') return { state: 'failed', says: 'is paused' };
   const owner = ownerOf(workload, before);
