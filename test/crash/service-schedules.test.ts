@@ -151,6 +151,10 @@ const found = {
     10000813,
     '0s service kv:majority:policy:crashes all; 100s patch-day anna; ran:unit-stop#1+0s crash anna; ran:unit-stop#1+25s resume ben',
   ],
+  'a replica fails again just when it has been back for long enough': [
+    10001073,
+    '0s service kv:majority:unit:attach all; 100s restart-all anna; seen:stop#2 hang-start kv h1 3s',
+  ],
   'one drain is cut off, and a reboot ends the next': [
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',

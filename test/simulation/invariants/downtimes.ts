@@ -34,8 +34,8 @@ function isWithdrawn({ machine }: Host): boolean {
   return drain >= 0 && !calls[drain]?.code && !isPutBack;
 }
 
-/** An application that fails again so soon has not been back. */
-const RELAPSE = 10_000;
+/** An application that fails again so soon has not been back. The record knows each end of that time only to a second. */
+const RELAPSE = 10_000 + 2_000;
 
 /**
  * Demands that each downtime in the record of a finished change is one that its replica has had, and that the record doesn't
