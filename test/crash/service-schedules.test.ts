@@ -155,6 +155,10 @@ const found = {
     10001073,
     '0s service kv:majority:unit:attach all; 100s restart-all anna; seen:stop#2 hang-start kv h1 3s',
   ],
+  'a new version relapses before it takes over': [
+    10001375,
+    '0s service kv:majority:check:crashes:relapses all; 100s restart anna h3; 97s roll-out kv h2',
+  ],
   'one drain is cut off, and a reboot ends the next': [
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',

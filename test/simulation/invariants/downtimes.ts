@@ -42,19 +42,25 @@ const RELAPSE = 10_000 + 2_000;
  * shorten the time for which a stop of weave has had its container down or cut off.
  */
 export function watchDowntimes({ replicas }: Workloads, log: Log) {
-  const newHistory = () => ({ away: createSpans(RELAPSE), downByStop: createSpans(), wasDown: false });
+  const newHistory = () => ({
+    away: createSpans(RELAPSE),
+    downByStop: createSpans(),
+    wasDown: false,
+    /** A new version is also away until it takes over, though the old one serves. */
+    versions: new Map<string, ReturnType<typeof createSpans>>(),
+  });
   const histories = new Map<Replica, ReturnType<typeof newHistory>>();
 
   function judgeReplica(
     replica: Replica,
-    { away, downByStop }: ReturnType<typeof newHistory>,
+    { away, downByStop, versions }: ReturnType<typeof newHistory>,
     recorded: readonly LoggedDowntime[],
   ) {
     const where = `${replica.spec.name} on ${replica.host.id}`;
     const seconds = (time: number) => `${Math.round(time / 1000)} s`;
-    const longest = Math.max(0, ...away.spans.map(lengthOf));
     for (const { name, seconds: length, isUpperBound } of recorded) {
       if (length === null) continue;
+      const longest = Math.max(0, ...(versions.get(name) ?? away).spans.map(lengthOf));
       log.say(
         `the record has ${isUpperBound ? 'at most ' : ''}${length} s for ${name} on ${replica.host.id}`,
       );
@@ -94,7 +100,11 @@ export function watchDowntimes({ replicas }: Workloads, log: Log) {
         const isByStop = history.wasDown ? history.downByStop.isOpen() : stops.has(host);
         history.downByStop.note(isDown && isByStop, now);
         history.wasDown = isDown;
-        history.away.note(isDown || !replica.serves() || replica.showsTrouble() || isWithdrawn(host), now);
+        const isAway = isDown || !replica.serves() || replica.showsTrouble() || isWithdrawn(host);
+        history.away.note(isAway, now);
+        const { nextName } = replica;
+        if (nextName && !history.versions.has(nextName)) history.versions.set(nextName, createSpans(RELAPSE));
+        for (const [name, spans] of history.versions) spans.note(isAway || name === nextName, now);
       }
     },
     judge: (_: unknown, entry: JournalEntry): void => {

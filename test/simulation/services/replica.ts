@@ -100,6 +100,11 @@ export class Replica {
     return this.now < Math.max(this.#hangsUntil, this.#crashesUntil);
   }
 
+  /** The name of the version that has yet to take over. */
+  get nextName(): string | undefined {
+    return this.#next?.options.name;
+  }
+
   has(trait: ServiceTrait): boolean {
     return this.spec.traits.includes(trait);
   }
