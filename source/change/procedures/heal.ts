@@ -157,7 +157,7 @@ function wipeSideStep(peer: HostConfig, index: number, resetSide: readonly HostC
     ...sideFields('wipe', 'Reset', peer),
     preconditions: [
       ...keptSideChecks(split),
-      sideStopped(reset.slice(index), split),
+      sideStopped(resetSide.slice(index), split),
       ...comesBackAfterWipe(rejoinPlan(peer, split)),
       ...(index === 0 ? [restOfSideComesBack()] : []),
     ],

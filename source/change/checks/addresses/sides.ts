@@ -2,10 +2,9 @@ import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership } from '../../../cluster/ipam/owners.ts';
 import { findSides, formatSides } from '../../../cluster/ipam/sides.ts';
-import type { HostAddress } from '../../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { areLinked, hasRing } from '../../../weave/peer-report.ts';
 import {
-  amendResults,
   type Check,
   type CheckContext,
   check,
@@ -18,7 +17,7 @@ import { lookUpHost } from '../host-lookup.ts';
 import { weaveFullyRemoved } from '../hosts.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { warn } from '../result.ts';
-import { weaveStopped } from '../service/service.ts';
+import { weaveStillStopped } from '../service/service.ts';
 
 // Checks for healing a split cluster. Its groups of peers, the "sides", were seeded apart: each created its own ring.
 // Rings can't be merged, so one side is kept. The peers of the other sides are stopped and reset, which deletes their
@@ -96,16 +95,10 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
  * Checks that weave is stopped on each of these peers of the side to reset. One that runs would hand the old
  * data to a peer that comes back empty.
  */
-export const sideStopped = (ids: readonly HostAddress[], split: Split): Check => {
-  const checks = ids.map((id) => unlessJoined(id, split, weaveStopped(id)));
-  const stopped = mandatory(
-    combineChecks('side-stopped', msg`Weave is stopped on ${listHosts(ids)}`, checks),
-  );
-  const advice = "It has started again, with its old data. Stop weave's unit there with systemctl.";
-  return amendResults('block', stopped, (result) => ({
-    ...result,
-    because: msg`${result.because} ${advice}`,
-  }));
+export const sideStopped = (hosts: readonly HostConfig[], split: Split): Check => {
+  const checks = hosts.map((host) => unlessJoined(host.address, split, weaveStillStopped(host)));
+  const ids = hosts.map(({ address }) => address);
+  return mandatory(combineChecks('side-stopped', msg`Weave is stopped on ${listHosts(ids)}`, checks));
 };
 
 /** Checks that none of these peers has its old data any more: it is reset, or has joined the kept side. */
