@@ -460,6 +460,21 @@ it.each([
     'Prime db1: done',
   ],
   [
+    'whoever resumes a maintenance and reboots its host waits for it',
+    'seed 10001499 peers 3 spares 0; 0s hooks all; 70s maintain anna h2; sent:change#2 split receiver 100s',
+    'dora sees finished',
+  ],
+  [
+    'heal gives the command that stops a peer which has rebooted before its reset',
+    'seed 10001678 peers 3 apart encrypted; 70s heal anna; sent:change#2 reboot receiver 12s',
+    'systemctl stop',
+  ],
+  [
+    "a change doesn't go on without all hosts after its console was cut off",
+    'seed 10001770 peers 3 spares 0; 0s replicas all; 70s restart-all anna; seen:traffic#2 cut sender all 1s',
+    'dora sees finished',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -72,7 +72,9 @@ export const drive = async (change: ActiveChange, parts: DriveParts): Promise<st
         .join(' ')}`;
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     const inTheWay = hostsInTheWay(run);
-    if (skips && waited > 3_000 && inTheWay.length > 0) return seat.goOnWithout(inTheWay);
+    // Whoever has rebooted a host waits for it as long as for anything.
+    const hostWait = step.action.kind === 'human' ? Math.max(3_000, patience / 2) : 3_000;
+    if (skips && waited > hostWait && inTheWay.length > 0) return seat.goOnWithout(inTheWay);
     const awaited = applicationsInTheWay(run);
     if (awaited.length > 0 && waited < 60_000) return;
     if (skips && !isUnderWay && awaited[0]?.hasFailed) return seat.waive(awaited);

@@ -80,10 +80,13 @@ export function hostsInTheWay(run: Run): readonly HostAddress[] {
     const isMissed = own.includes(id) ? step.needsWeave === true : missed.includes(id);
     return isMissed && lookUpHost(context, id).silence !== null && !acceptedAbsentPeers(context).includes(id);
   };
-  return withoutLeftOutHosts(
+  const remaining = withoutLeftOutHosts(
     { saved },
     procedure.hosts.map(({ address }) => address),
-  ).filter(isInTheWay);
+  );
+  // Then this console was cut off, and is about to connect again. Without any host, the change could never end.
+  if (remaining.every((id) => isUnreachable(context, id))) return [];
+  return remaining.filter(isInTheWay);
 }
 
 /** Returns the run after the decision to go on without these hosts. Where SSH works, the files are still updated. */
