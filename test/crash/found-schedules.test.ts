@@ -475,6 +475,11 @@ it.each([
     'dora sees finished',
   ],
   [
+    'a new traffic test clears the warning of a test that failed during a partition',
+    'seed 10002316 peers 4 two-networks literal; 0s drift h3; 70s sync anna h3; seen:step#6 split h1 240s; sent:write-unit#1 crash anna',
+    'dora tests the traffic',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -9,7 +9,7 @@ import { currentUnresolvedChecks } from '../../../source/change/engine/precondit
 import { hostsToRemove } from '../../../source/change/history/next-steps.ts';
 import { chooseKind, procedures } from '../../../source/change/procedures/index.ts';
 import { renderForView } from '../../../source/cluster/describe/names.ts';
-import { findingsInWorkOrder } from '../../../source/findings/index.ts';
+import { type Finding, findingsInWorkOrder } from '../../../source/findings/index.ts';
 import { adviceGivenLock, firstStepAdvice, lockCommands } from '../../../source/session/change/lock-view.ts';
 import type {
   ActiveChange,
@@ -19,6 +19,7 @@ import type {
   StartResult,
   TypedConsent,
 } from '../../../source/session/change/model.ts';
+import { createTrafficTester } from '../../../source/session/traffic/test-traffic.ts';
 import type { Wish } from '../changes.ts';
 import type { Console } from '../console.ts';
 import type { Turn } from '../invariants/commands.ts';
@@ -277,6 +278,17 @@ export class LiteralOperator {
     return true;
   }
 
+  /** Tests the traffic where a finding asks for that, unless nothing has changed since the last such test. */
+  async #testAgain(findings: readonly Finding[]): Promise<boolean> {
+    const attempt = `traffic ${this.#truth.fingerprint()}`;
+    if (!findings.some(({ id }) => id === 'traffic-unproved') || this.#tried.has(attempt)) return false;
+    this.#tried.add(attempt);
+    const { who, session, ports } = this.#console;
+    this.#site.log.say(`${who} tests the traffic`);
+    await createTrafficTester(session, ports)();
+    return true;
+  }
+
   /** Looks at the dashboard, and does what it says. Resolves with false if it offers nothing new. */
   async #followDashboard(): Promise<boolean> {
     const { service, session } = this.#console;
@@ -293,7 +305,7 @@ export class LiteralOperator {
     if (this.#site.hasColleague && lock.kind === 'free') judgeAdvice(view, this.#site);
     const staysUnknown = lock.kind === 'unknown' && this.#truth.calmFor() > PATIENCE;
     if (lock.kind === 'free' || lock.kind === 'too-few' || staysUnknown)
-      return this.#follow(findings.flatMap(offersOf));
+      return (await this.#follow(findings.flatMap(offersOf))) || this.#testAgain(findings);
     if (lock.kind !== 'left-behind') return false;
     const attempt = `${firstStep} ${lock.record.id} ${this.#truth.fingerprint()}`;
     if (this.#tried.has(attempt)) return false;
