@@ -69,6 +69,12 @@ export const plants = {
     right: "(before.pausing && startPutBack(before, { kind: 'pause' }, now)) || checkAgain(before)",
     wrong: 'checkAgain({ ...before, pausing: false })',
   },
+  // The end of a change keeps quiet about an application that has failed.
+  'quiet-loss': {
+    file: 'source/change/applications/problems.ts',
+    right: "state !== 'deleted' &&",
+    wrong: "state !== 'deleted' && state !== 'failed' &&",
+  },
   'return-asks': {
     file: 'source/change/turn/confirmation.ts',
     right: '|| isConfirmedHook(context, id)',

@@ -60,7 +60,8 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${textOf(phase.why)}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
     // A yes for later steps ends at the first fault.
-    if (['failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
+    // So does a wish to pause, and whoever then tries again has decided anew.
+    if (['failed', 'uncertain'].includes(phase?.phase ?? '')) [turn.permits, turn.leftAt] = [[], undefined];
     if (isRollingBack(run)) history.restored.add(turn.change.wish);
     if (run.ended?.how === 'paused') history.paused(turn.change);
     const mayEnd = turn.givesUp || turn.hasGoneOn;

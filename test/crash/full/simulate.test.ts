@@ -37,6 +37,7 @@ const searches: Record<
     | 'hasty-alarm'
     | 'pause-ignored'
     | 'return-asks'
+    | 'quiet-loss'
     | 'downtime-from-first-attempt'
     | 'short-downtime'
   >,
@@ -125,6 +126,11 @@ it.each([
 it.each([
   ['pause-ignored', 'put-back', 'maintain anna h1; seen:drain#1+0s pause anna'],
   ['return-asks', 'no-key', 'patch-day anna'],
+  [
+    'quiet-loss',
+    'loss-named',
+    'restart anna h1; 0s service kv:policy all; ran:unit-stop#1+0s crash-replica kv h1 900s',
+  ],
 ])('notices the planted fault %s', async (plant, invariant, events) => {
   const schedule = `seed 1 peers 3 spares 0 services; 0s drains all 15s; 100s ${events}`;
   expect((await simulate(`--plant=${plant}`, '--schedule', schedule)).stdout).toContain(

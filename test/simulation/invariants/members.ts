@@ -15,7 +15,7 @@ export type Member = {
   readonly showsTrouble: () => boolean;
   /** Whether it has neither a unit nor a container that a reading must have seen. */
   readonly hasLeftNoTrace: () => boolean;
-  /** Whether it doesn't run on its network. */
+  /** Whether it doesn't run on its network, or does so only between two crashes. */
   readonly isLost: () => boolean;
   readonly state: () => string;
 };
@@ -37,7 +37,7 @@ const ofReplica = (replica: Replica): Member => ({
       (status === 'deleted' || (status === 'running' && replica.now - startedAt < BETWEEN_READINGS))
     );
   },
-  isLost: () => !replica.container.isConnected,
+  isLost: () => !replica.container.isConnected || replica.isCrashing,
   state: () => {
     const { status, health, isConnected, options } = replica.container;
     if (status !== 'running' || replica.unit?.transition)

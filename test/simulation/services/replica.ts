@@ -100,6 +100,10 @@ export class Replica {
     return this.now < Math.max(this.#hangsUntil, this.#crashesUntil);
   }
 
+  get isCrashing(): boolean {
+    return this.now < this.#crashesUntil;
+  }
+
   /** The name of the version that has yet to take over. */
   get nextName(): string | undefined {
     return this.#next?.options.name;
@@ -151,7 +155,7 @@ export class Replica {
     if (this.unit?.transition?.state === 'activating') this.unit.start();
     for (const one of [this.container, this.#next ?? []].flat()) {
       if (one.status === 'created' && this.now >= this.startsAt && this.host.weaver) one.start();
-      if (this.now < this.#crashesUntil) one.exit(1);
+      if (this.isCrashing) one.exit(1);
       if (this.host.weaver === null && (this.has('exits') || this.has('crashes')))
         one.exit(this.has('exits') ? 0 : 1);
       one.tick(this.serves(one) || this.#isAboutToRelapse(one));
