@@ -163,6 +163,30 @@ const found = {
     866,
     '0s drains all 120s; 100s maintain anna h2; seen:drain#1+8s cut anna all 20s; seen:drain#2+2s reboot h2 60s',
   ],
+  'the drain fails after a pause was asked for, and the operator tries again': [
+    10002226,
+    '0s drains all 45s; 100s restart-all anna; seen:drain#2+2s pause anna; seen:drain#2+8s reboot h2 60s',
+  ],
+  'a replica that was accepted as crashing runs for a moment at its own stop': [
+    10002392,
+    '0s service kv:check:policy:compose:exits h1,h3; 0s drains all 120s; 100s restart-all anna; seen:stop#1+2s crash-replica kv h3 900s',
+  ],
+  "a deleted replica returns while another host's is lost": [
+    10002638,
+    '0s service kv:majority:check:rm:exits:slow all; 0s drains all 15s; 100s restart-all anna; seen:stop#1+0.5s stop-replica kv h3 40s',
+  ],
+  'a replica that is about to relapse was deployed just before the change': [
+    10002641,
+    '0s service kv:majority:check:rm:relapses all; 100s restart-all anna; 97s redeploy kv h2',
+  ],
+  "a replica that failed before the first stop returns while another host's is lost": [
+    10002688,
+    '0s service kv:majority:check:rm:slow all; 0s drains all 3s; 100s patch-day anna; seen:drain#1+0s crash-replica kv h2 15s',
+  ],
+  "a replica that was stopped before the first stop is started while another host's is lost": [
+    10002688,
+    '0s service kv:majority:check:exits:slow all; 0s drains all 15s; 100s restart-all anna; seen:stop#1+0.5s stop-replica kv h3 40s',
+  ],
 };
 
 it.each(Object.entries(found))('keeps its promises if %s', async (_, [seed, events]) => {

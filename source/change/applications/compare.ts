@@ -10,6 +10,7 @@ import {
   NEVER_STOPPED,
   savedBaseline,
 } from './baseline.ts';
+import { formerNamesOn } from './ended.ts';
 import {
   containerFault,
   isRestarting,
@@ -313,7 +314,8 @@ const compareAll = memoize((context: CheckContext) =>
     new Map(
       [...context.readings.keys()].flatMap((id) => {
         const baseline = savedBaseline(context.saved, id);
-        return baseline ? [[id, { baseline, workload: workloadOn(context, id) }]] : [];
+        const formerNames = formerNamesOn(context.saved, id);
+        return baseline ? [[id, { baseline, workload: workloadOn(context, id), formerNames }]] : [];
       }),
     ),
   ),

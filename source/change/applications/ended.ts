@@ -8,14 +8,31 @@ export const endedState = defineState({
   names: listField('ended'),
   /** Those of them that were no jobs. */
   services: listField('ended-services'),
+  /** Those that have left it because they failed before the first stop. A person may still bring them back. */
+  failed: listField('failed-early'),
 });
+
+export function formerNamesOn(saved: SavedState, id: HostAddress): readonly string[] {
+  const { names = [], failed = [] } = endedState.read(saved, id);
+  return [...names, ...failed];
+}
+
+const joined = (earlier: readonly string[], more: readonly Application[]) => [
+  ...new Set([...earlier, ...more.map(({ name }) => name)]),
+];
+
+export const saveFailedEarly = (
+  saved: SavedState,
+  id: HostAddress,
+  failed: readonly Application[],
+): SavedState =>
+  failed.length > 0
+    ? endedState.write({ failed: joined(endedState.read(saved, id).failed ?? [], failed) }, id)
+    : {};
 
 export function saveEnded(saved: SavedState, id: HostAddress, ended: readonly Application[]): SavedState {
   if (ended.length === 0) return {};
   const { names = [], services = [] } = endedState.read(saved, id);
-  const joined = (earlier: readonly string[], more: readonly Application[]) => [
-    ...new Set([...earlier, ...more.map(({ name }) => name)]),
-  ];
   const allServices = joined(
     services,
     ended.filter(({ role }) => role === 'service'),

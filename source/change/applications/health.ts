@@ -91,10 +91,13 @@ export function judgeHealth(
     return { state: 'unproved', says: 'has had no health check since weave is back', dueIn };
 
   const isUpperBound = passed.length >= KEPT_CHECKS;
-  const wasAway = Math.max(startedAt, lastFailure?.at ?? 0) >= stoppedAt;
+  const awayUntil = Math.max(startedAt, lastFailure?.at ?? 0);
+  const wasAway = awayUntil >= stoppedAt;
   const uptime = { since: wasAway || isUpperBound ? first.at : startedAt, isUpperBound };
   const isSteady = isUpperBound || last.at - first.at >= STEADY_TIME || checkInterval > LONG_INTERVAL;
-  return wasAway && !isSteady
+  // A start or a failure just before the change counts like one during it.
+  const needsProof = awayUntil >= Math.min(stoppedAt, now - STEADY_TIME);
+  return needsProof && !isSteady
     ? { state: 'unproved', says: 'is healthy again, and must keep passing its checks', dueIn, uptime }
     : { state: 'back', uptime };
 }

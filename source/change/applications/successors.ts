@@ -3,14 +3,19 @@ import { type Baseline, isContainer, type ListedContainer } from './baseline.ts'
 import { runningContainers, type SeenContainer, type Workload } from './workload.ts';
 
 /** A host before and after. */
-export type HostPair = { readonly baseline: Baseline; readonly workload: Workload };
+export type HostPair = {
+  readonly baseline: Baseline;
+  readonly workload: Workload;
+  /** The names that have left the baseline earlier in the change. */
+  readonly formerNames?: readonly string[];
+};
 
 /** The container that stands for one from before, and the host that has it. */
 export type Successor = HostPair & { readonly container: SeenContainer };
 
 /** Matches the containers of one host by their ids and names. `fresh` are the new ones that this leaves over. */
 function matchOnHost(host: HostPair) {
-  const { baseline, workload } = host;
+  const { baseline, workload, formerNames = [] } = host;
   const listed = workload.containers ? baseline.applications.filter(isContainer) : [];
   const owners = new Map<SeenContainer, ListedContainer>();
   for (const before of listed) {
@@ -23,6 +28,8 @@ function matchOnHost(host: HostPair) {
     gone: listed.filter((before) => matches.get(before)?.container.status !== 'running'),
     fresh: runningContainers(workload)
       .filter((container) => !owners.has(container) && container.startedAt >= baseline.stoppedAt)
+      // A replica that returns takes its own place again, and not that of another.
+      .filter(({ name }) => !formerNames.includes(name))
       .map((container) => ({ ...host, container })),
   };
 }

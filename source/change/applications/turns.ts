@@ -20,7 +20,7 @@ import {
 } from './baseline.ts';
 import { type Comparison, compareOn } from './compare.ts';
 import { downtimeState, restartDowntimes, saveDowntimes } from './downtimes.ts';
-import { saveEnded } from './ended.ts';
+import { saveEnded, saveFailedEarly } from './ended.ts';
 import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
 import { isListOnHost } from './host-lists.ts';
@@ -116,6 +116,10 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
     !workloadOn(context, id).containers?.some((one) => one.id === current.id);
   const ended = compareOn(context, id).filter((one) => isOver(one) || hasMoved(one));
   const applications = renewList(context, id, baseline);
+  const failedEarly = compareOn(context, id)
+    .filter((one) => isAbsence(one.verdict) && !isOver(one))
+    .map(({ application }) => application)
+    .filter((one) => isContainer(one) && applications.every(({ name }) => name !== one.name));
   const hasGrown =
     mergeApplications(baseline.applications, applications).length > baseline.applications.length;
   return {
@@ -127,6 +131,7 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
       id,
       ended.map(({ application }) => application),
     ),
+    ...saveFailedEarly(saved, id, failedEarly),
     ...(baseline.isPartial && saveDecision(saved, 'waived', [{ host: id, name: WHOLE_LIST }])),
   };
 }
