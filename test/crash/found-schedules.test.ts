@@ -480,6 +480,11 @@ it.each([
     'dora tests the traffic',
   ],
   [
+    'a host that was added again by hand can be listed while some PEERS still names one that has left',
+    'seed 10002368 peers 3 spares 2 literal colleague; seen:calm#1+0s add anna h4; seen:calm#2+0s rotate-log h1,h2,h3,h4,h5; seen:calm#2+20s hand-remove-halfway h4; seen:calm#2+40s hand-reboot h4; seen:calm#3+0s tear-log h1,h2,h4,h5; seen:calm#3+20s new-machine h4; seen:calm#3+40s hand-add-halfway h4; seen:calm#4+0s hand-remove-halfway h4; seen:calm#4+20s hand-reboot h4; seen:calm#5+0s hand-add-short h4; seen:calm#6+0s remove anna h4; seen:calm#7+0s reimage h4; seen:calm#7+20s hand-add-short h4; seen:calm#7+40s hand-remove-halfway h2',
+    /Add h4: done.*dora plans align/s,
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

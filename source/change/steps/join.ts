@@ -2,7 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import { pathOnHost, withLayoutOf } from '../../cluster/host-layout.ts';
 import { listEntryFor, matchListStyle } from '../../cluster/members/list-entries.ts';
-import { undecidedPeers } from '../../cluster/members/queries.ts';
+import { leftoverHosts, undecidedPeers } from '../../cluster/members/queries.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
@@ -107,7 +107,9 @@ const nextPeerList = (
   const list = [...new Set(firstPeerList(context, settled))];
   const hosts = resolvePeerList(context, list);
   const missing = [...kept, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
-  const leftOut = [leaving, ...memberIds.filter((id) => !kept.includes(id))];
+  // One more list could make a leftover a member again.
+  const leftovers = leftoverHosts(context.view).filter((id) => !added.has(id));
+  const leftOut = [leaving, ...memberIds.filter((id) => !kept.includes(id)), ...leftovers];
   return [
     ...list.filter((_, index) => !leftOut.includes(hosts[index])),
     ...missing.map((id) => added.get(id) ?? listEntryFor(context.view, id, [...added.values()])),

@@ -1,6 +1,6 @@
 import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
-import { undecidedPeers } from '../../cluster/members/queries.ts';
+import { leftoverHosts, undecidedPeers } from '../../cluster/members/queries.ts';
 import { findWeavePort } from '../../cluster/weave-port.ts';
 import { DEFAULT_PORT, hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
@@ -84,8 +84,9 @@ const updatePeerListStep = (
   });
   const expectedList = (context: CheckContext): readonly string[] => {
     const list = hostPeerList(context, on) ?? [];
-    // The files go on differing in any other host that is undecided.
-    const mayDiffer = undecidedPeers(context.view).length > 0;
+    // The files go on differing in any other host that is undecided, and an add leaves the leftovers to a sync.
+    const keepsLeftover = remove === undefined && leftoverHosts(context.view).some((id) => !add.includes(id));
+    const mayDiffer = keepsLeftover || undecidedPeers(context.view).length > 0;
     return plannedList && !mayDiffer ? plannedList : applyListChange(list, listChange(context, list));
   };
   const awayReason = msg`When ${hostRef(on)} is back, ${lowerFirst(describeListUpdate({ add, remove }))} there: ${consoleCommand('sync')}`;

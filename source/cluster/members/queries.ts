@@ -109,6 +109,12 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
 export const undecidedMembers = (view: ClusterView): readonly HostAddress[] =>
   undecidedPeers(view).filter((id) => view.peers.some((peer) => peer.id === id));
 
+/** Returns the hosts that are no peers and are not seen to run weave, but that the PEERS of some peer still names. */
+export const leftoverHosts = (view: ClusterView): readonly HostAddress[] =>
+  [...outsidersIn(view, 'spare'), ...outsidersIn(view, 'removed')]
+    .map(({ peer }) => peer.address)
+    .filter((id) => !isSeenRunning(view, id) && listingPeers(view, id).listing.length > 0);
+
 /** Whether the other end of a link is a host that a person has taken out. */
 export const isRemovedAddress = (decisions: Decisions, address: string): boolean =>
   ['leaving', 'removed'].includes(stageOnRecord(decisions, address));

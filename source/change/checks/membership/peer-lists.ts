@@ -10,7 +10,7 @@ import {
 import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
-import { undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
+import { leftoverHosts, undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
@@ -108,9 +108,12 @@ function incompleteListIssue(
   // Each undecided host gets a change of its own, and these must not wait for each other.
   const undecided = undecidedPeers(context.view);
   const drift = leaving && joining.length === 0 ? toleratedDrift(context, members, leaving) : [];
+  // Only a sync takes a leftover out of PEERS, and it would take out the host that is to be added, too.
+  const leftovers =
+    !leaving && joining.some((id) => undecided.includes(id)) ? leftoverHosts(context.view) : [];
   const cluster = {
     ...toRuleContext(context),
-    changing: [...(leaving ? [leaving] : []), ...joining, ...undecided, ...drift],
+    changing: [...(leaving ? [leaving] : []), ...joining, ...undecided, ...drift, ...leftovers],
   };
   const checkedHosts =
     only === undefined
