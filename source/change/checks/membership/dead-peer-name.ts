@@ -24,7 +24,7 @@ import { type CheckIssue, inconclusive, unreadResult, warn, warnUnless } from '.
 export const PEER_NAME_OPTION = '--peer-name';
 export const NO_PEER = 'none';
 
-/** `none`: the host owns no addresses. `evidence` is missing if an earlier release has saved the name. */
+/** `none`: the host owns no addresses. `evidence` is missing if the name is from a mark or an earlier release. */
 type DeadPeerName =
   | { readonly kind: 'known'; readonly ref: PeerRef; readonly evidence?: Evidence }
   | { readonly kind: 'none' }
@@ -55,7 +55,7 @@ export function savedDeadPeerName({ saved }: Pick<CheckContext, 'saved'>): DeadP
 export const findDeadPeerName = (context: CheckContext, id: HostAddress): DeadPeerName => {
   const saved = savedDeadPeerName(context);
   if (saved !== undefined) return saved;
-  const { peerOf, unclaimedOwners } = identitiesOf(context);
+  const { peerOf, unclaimedOwners, directory } = identitiesOf(context);
   if (isPeerName(id)) {
     const owner = findUnreachableOwners(context.view.reports).find(({ name }) => name === id);
     return { kind: 'known', ref: { name: id, nickname: owner?.nickname ?? '' } };
@@ -65,6 +65,13 @@ export const findDeadPeerName = (context: CheckContext, id: HostAddress): DeadPe
   if (hasChosenNone && (peer === null || !isProof(peer.evidence))) return { kind: 'none' };
   if (peer !== null && peer.evidence.source !== 'guess')
     return { kind: 'known', ref: { name: peer.name, nickname: peer.nickname }, evidence: peer.evidence };
+  // The table names only members, even after a choice. Of a host that has left PEERS, its mark is the record.
+  const marks = directory.ids.includes(id)
+    ? []
+    : context.view.removed.filter(({ address }) => address === id);
+  const [marked, ...more] = unclaimedOwners().filter(({ name }) => marks.some((mark) => mark.name === name));
+  if (marked && more.length === 0)
+    return { kind: 'known', ref: { name: marked.name, nickname: marked.nickname } };
   return { kind: unclaimedOwners().length === 0 ? 'none' : 'unknown' };
 };
 
@@ -111,7 +118,10 @@ function refusedChoice(context: CheckContext, id: HostAddress, found: DeadPeerNa
   if (chosenName === undefined || chosenName === (found.kind === 'known' ? found.ref.name : null))
     return null;
   if (found.kind === 'known') {
-    const known = describeDeadPeerName(id, found) ?? `${id} is a peer name already.`;
+    const withoutEvidence = isPeerName(id)
+      ? `${id} is a peer name already.`
+      : msg`${hostRef(id)} is the peer ${formatPeerRef(found.ref)}.`;
+    const known = describeDeadPeerName(id, found) ?? withoutEvidence;
     return msg`${known} Leave out ${PEER_NAME_OPTION}.`;
   }
   const owner = identitiesOf(context).byPeer({ name: chosenName ?? '', nickname: '' });

@@ -1,5 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
+import { groupByOwnership, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { isGone } from '../../../cluster/members/queries.ts';
 import { hasRmpeerNeverStarted, locateTombstone } from '../../../cluster/members/removed-peers.ts';
 import { hasDataVolume } from '../../../host/host-facts.ts';
@@ -129,6 +130,36 @@ const isExecutorGone = ({ view }: CheckContext, others: readonly HostAddress[], 
 const describeOutdatedMark = (id: HostAddress): Message =>
   msg`${hostRef(id)} has joined again, and still has the mark of an earlier removal. Delete that first: ${consoleCommand('sync')}.`;
 
+/**
+ * Whether the earlier rmpeer has ended, only its executor can have run one, and all peers agree on what the stopped peer
+ * owns now. That peer may have come back with ranges of which nobody knew. If the same executor takes these, they
+ * have no second owner.
+ */
+function isLeftToExecutor(
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+  mark: Tombstone,
+): boolean {
+  const { name, executor } = mark;
+  if (executor === null || !others.includes(executor)) return false;
+  const running = lookUpHost(context, executor).facts?.running;
+  const reports = answeringPeerReports(context, others);
+  const namesOnlyExecutor = (on: HostAddress) =>
+    tombstonesOnHost(context, on)?.every((other) => other.name !== name || other.executor === executor);
+  return (
+    running?.known === true &&
+    !running.value &&
+    tombstonesOnHost(context, executor)?.some((own) => own.name === name && own.begun) === true &&
+    others.every(namesOnlyExecutor) &&
+    reports.length === others.length &&
+    groupByOwnership(reports).sides.length === 1 &&
+    reports.every(({ report }) => ringEntries(report).every(({ owner, known }) => known || owner === name)) &&
+    reportsSeeingPeer(reports, name).length === 0 &&
+    lookUpHost(context, id).report === null
+  );
+}
+
 /** Returns the issue of a tombstone whose rmpeer may have begun, although no peer that answers shows its result. */
 function earlierRmpeerIssue(
   context: CheckContext,
@@ -144,6 +175,8 @@ function earlierRmpeerIssue(
       'it stays off until it is reset',
       msg`${problem}. No other peer has heard of that, and ${executor} was removed as dead.`,
     );
+  if (mark.name === nameToRemove(context, id) && isLeftToExecutor(context, id, others, mark))
+    return msg`${problem}. It still owns addresses, but no change runs rmpeer twice. If nothing else blocks this plan and weave stays stopped on ${hostRef(id)}, run ${shellRef(`weave rmpeer ${mark.name}`)} on ${executor}, and on no other host. Then check again.`;
   const isExecutorDown = mark.executor !== null && lookUpHost(context, mark.executor).report === null;
   const advice = isExecutorDown
     ? msg`Bring ${executor} back, or if it is dead for good, remove it first: ${consoleCommand('remove-dead', executor)}.`

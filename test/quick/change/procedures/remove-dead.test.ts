@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
+import { notRemovedBefore } from '../../../../source/change/checks/membership/tombstones.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/preconditions.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { UNREPORTED } from '../../../../source/host/facts/known.ts';
@@ -103,6 +104,33 @@ describe('rmpeer', () => {
   const earlier = (given: Partial<Tombstone> = {}) => markOf({ run: 'r0', ...given });
   const alsoOn = (h1: Tombstone[], h2: Tombstone[]): Changes => ({
     hosts: { h1: marking('h1', [markOf(), ...h1]), h2: marking('h2', [markOf(), ...h2]) },
+  });
+
+  const begun = alsoOn([earlier({ begun: true })], [earlier()]);
+  const stillRuns = {
+    file,
+    facts: factsOf('h1', { reclaimed: known([earlier({ begun: true })]), running: known(true) }),
+  };
+
+  it.each<[string, boolean, Changes]>([
+    ['it has ended, and all agree on what is left', true, begun],
+    ['it may still run', false, { hosts: { ...begun.hosts, h1: stillRuns } }],
+    [
+      'a mark names another executor',
+      false,
+      alsoOn([earlier({ begun: true })], [earlier({ executor: host('h2') })]),
+    ],
+    ['a peer is silent', false, { ...begun, reports: { h2: 'timeout' } }],
+    ['another owner is missing', false, { ...begun, ...named(missingH4) }],
+    ['the rings differ', false, { ...begun, reports: { h2: ownedByDead({ owner: 'x', known: true }) } }],
+    ['the removed peer answers', false, { ...begun, reports: { h5: returned } }],
+  ])('after an earlier one, if %s, is advised by hand on the same host: %s', (_, isAdvised, changes) => {
+    const result = notRemovedBefore(host('h5'), [host('h1'), host('h2')], 'r1').run({
+      ...dead(changes),
+      saved,
+    });
+    expect(result.level).toBe('block');
+    expect(JSON.stringify(result).includes(`weave rmpeer ${NAME}`)).toBe(isAdvised);
   });
 
   it.each<[string, string, Changes]>([
