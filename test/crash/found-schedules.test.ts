@@ -460,6 +460,11 @@ it.each([
     'Prime db1: done',
   ],
   [
+    'a resumed change of the password finishes without the only host that got it',
+    'seed 10002267 peers 3; 70s password-from-file anna; ran:write-environment#1 lie-garbage receiver 20s; ran:write-environment#1 crash sender; ran:write-environment#1+11s resume cleo',
+    /10.0.0.1 was left out, and the next host lacks the password.*sees finished/s,
+  ],
+  [
     'whoever resumes a maintenance and reboots its host waits for it',
     'seed 10001499 peers 3 spares 0; 0s hooks all; 70s maintain anna h2; sent:change#2 split receiver 100s',
     'dora sees finished',

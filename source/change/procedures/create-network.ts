@@ -99,8 +99,8 @@ function adaptChecks(
   );
   if (range || password) checks.push(withReads(ids, noConflict(ids, choice)));
   if (password) {
-    const sourceHasPassword = (context: CheckContext) => Boolean(nextPassword(sourceFacts(context, ids)));
-    checks.push(warnOfShortPassword(password), warnOfSubstitute(password, sourceHasPassword));
+    const sourceLacksPassword = (context: CheckContext) => !nextPassword(sourceFacts(context, ids));
+    checks.push(warnOfShortPassword(password), warnOfSubstitute(password, sourceLacksPassword));
   }
   return checks;
 }

@@ -9,7 +9,7 @@ import {
   nextPassword,
   restoreBackup,
 } from '../../host/startup/settings-edit.ts';
-import { type CheckContext, readsOn } from '../checks/check.ts';
+import { type CheckContext, check, readsOn } from '../checks/check.ts';
 import {
   linksEncrypted,
   passwordInUse,
@@ -18,11 +18,11 @@ import {
   warnOfOpenNetwork,
   warnOfWeakEncryption,
 } from '../checks/config/password.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { checkHostFacts, lookUpHost, withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { exceptPresentSettings } from '../checks/service/start.ts';
 import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
-import { defineState, flagField } from '../saved-state.ts';
+import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { restartTogether } from '../steps/restart-together.ts';
 import {
@@ -40,7 +40,10 @@ import { warnOfShortPassword, warnOfSubstitute } from './params/password-warning
 // environment files of all peers, and then restarts them together. The password is kept out of the saved state, so much
 // of this file is about how a change that was interrupted and resumed finds it again.
 
-/** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
+/**
+ * `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. A host that
+ * takes the place of one that was left out has its own copy.
+ */
 const passwordState = defineState({
   isOnFirstHost: flagField('password-written'),
 });
@@ -49,14 +52,24 @@ const passwordState = defineState({
  * Returns the functions that find the password to write. It is never saved, so a resumed change reads it from the host
  * whose files are written first. `password` is null if the change removes it.
  */
-function passwordLookup(runId: string, firstHost: string, password: NewPassword | null) {
+function passwordLookup(runId: string, all: readonly string[], password: NewPassword | null) {
+  /** A host that was left out doesn't count: it may have missed the password, and checks no longer see it. */
+  const firstHostOf = (saved: SavedState): string => withoutLeftOutHosts({ saved }, all)[0] ?? '';
+  const flagOwner = (firstHost: string) => (firstHost === all[0] ? undefined : firstHost);
+  /** The first host may take several steps, one per file. So the flag is set only by the steps of later hosts. */
+  const captureFlag = ({ saved }: CheckContext, id: string): SavedState => {
+    const firstHost = firstHostOf(saved);
+    const isLater = all.indexOf(id) > all.indexOf(firstHost);
+    return isLater ? passwordState.write({ isOnFirstHost: true }, flagOwner(firstHost)) : {};
+  };
   /** Whether the first host has the new password: by the saved state, or because its file differs from the backup. */
   const hasReachedFirstHost = (context: CheckContext): boolean => {
+    const firstHost = firstHostOf(context.saved);
     const { facts } = lookUpHost(context, firstHost);
     // `nextPassword` is the password that the files give weave at its next start: empty for none, null if unknown.
     const inBackup = facts && nextPassword(factsAfterEdit(facts, restoreBackup(runId)));
     const differsFromBackup = inBackup !== null && inBackup !== nextPassword(facts);
-    return passwordState.read(context.saved).isOnFirstHost ?? differsFromBackup;
+    return passwordState.read(context.saved, flagOwner(firstHost)).isOnFirstHost ?? differsFromBackup;
   };
   /** Returns the password to write; null to remove it, and undefined if it isn't known now. */
   const passwordToWrite = memoize((context: CheckContext): Secret | null | undefined => {
@@ -65,12 +78,16 @@ function passwordLookup(runId: string, firstHost: string, password: NewPassword 
 
     // The change was resumed, so the password is no longer in memory. Read it back from the first host.
     // If it was never written there, use `substitute`, a password that was generated on resume.
-    const onFirstHost = nextPassword(lookUpHost(context, firstHost).facts);
+    const onFirstHost = nextPassword(lookUpHost(context, firstHostOf(context.saved)).facts);
     if (onFirstHost === null) return undefined;
     if (!hasReachedFirstHost(context)) return password.substitute;
     return onFirstHost ? new Secret(onFirstHost) : undefined;
   });
-  return { hasReachedFirstHost, passwordToWrite };
+  /** Names the host that a resumed change waits for, so that a person can go on without it. */
+  const firstHostIsRead = check('password-source', 'The host with the new password can be read', (context) =>
+    checkHostFacts(context, firstHostOf(context.saved), () => null),
+  );
+  return { firstHostOf, captureFlag, firstHostIsRead, passwordToWrite };
 }
 
 /** Returns the texts of the change that sets a password on the peers `all`. */
@@ -123,8 +140,7 @@ const buildChecklist = (
   // Whoever resumes may have another order in the config, but must find the same first host.
   const members = unsortedMembers.toSorted((a, b) => compareNumerically(a.address, b.address));
   const all = hostAddresses(members);
-  const [firstHost = ''] = all;
-  const { hasReachedFirstHost, passwordToWrite } = passwordLookup(runId, firstHost, password);
+  const { firstHostOf, captureFlag, firstHostIsRead, passwordToWrite } = passwordLookup(runId, all, password);
   const verb = password ? 'Write the new password' : 'Remove the password';
   const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
   const resultChecks = [passwordInUse(all), linksEncrypted(all, password !== null)];
@@ -141,7 +157,7 @@ const buildChecklist = (
       ...captureForRollback(context, all),
     }),
   });
-  const steps = [
+  const stepsFrom = (firstHost: string) => [
     preCheckStep,
     ...members.flatMap((peer) =>
       editSettingsSteps(runId, peer, {
@@ -163,9 +179,15 @@ const buildChecklist = (
             parseEnvironmentFile(text).entries.some(
               ({ value }) => value === passwordToWrite(context)?.reveal(),
             ),
-          preconditions: [warnOfSubstitute(password, hasReachedFirstHost)],
-          // The first host may take several steps, one per file. So the flag is set only by the steps of later hosts.
-          saveState: () => (peer.address === firstHost ? {} : passwordState.write({ isOnFirstHost: true })),
+          preconditions: [
+            ...(password.secret || peer.address === firstHost ? [] : [firstHostIsRead]),
+            warnOfSubstitute(
+              password,
+              (context) => passwordToWrite(context) === password.substitute,
+              all.slice(0, all.indexOf(firstHost)),
+            ),
+          ],
+          saveState: (context) => captureFlag(context, peer.address),
         }),
       }),
     ),
@@ -178,10 +200,11 @@ const buildChecklist = (
     },
     finalCheck({ preconditions: [...restart.finalChecks, ...resultChecks] }),
   ];
+  const usualSteps = stepsFrom(firstHostOf({}));
   const texts = password ? describeNewPassword(password, all) : describeRemoval(all);
   return {
     ...texts,
-    steps: () => steps,
+    steps: (saved) => (firstHostOf(saved) === all[0] ? usualSteps : stepsFrom(firstHostOf(saved))),
     rollback: {
       title: 'Roll back the change of the password',
       ...whenToRollBack,
