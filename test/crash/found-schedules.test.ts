@@ -465,6 +465,11 @@ it.each([
     /10.0.0.1 was left out, and the next host lacks the password.*sees finished/s,
   ],
   [
+    'the limit: an old fault on a path that the first test could not try blocks the final check',
+    'seed 10002853 peers 3 encrypted names; 70s set-mtu anna; ran:lock-release#1 kill receiver 12s; ran:lock-release#1+11s password ben; sent:write-environment#1 mute sender h3 90s; sent:write-environment#1+11s resume ben',
+    'dora gives up. summary blocked: Large packets are lost between db1.a.example and web3.a.example',
+  ],
+  [
     'whoever resumes a maintenance and reboots its host waits for it',
     'seed 10001499 peers 3 spares 0; 0s hooks all; 70s maintain anna h2; sent:change#2 split receiver 100s',
     'dora sees finished',

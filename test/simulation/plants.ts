@@ -58,6 +58,12 @@ export const plants = {
     right: 'describeTrafficFaults(test, context)',
     wrong: '[]',
   },
+  // A path that failed before the change blocks it, although a person has accepted that.
+  'old-fault-blocks': {
+    file: 'source/change/checks/network/traffic.ts',
+    right: 'isFailure(pair.result) && wasAsBad(pair)',
+    wrong: 'false',
+  },
   // after-start is no part of the job, and so needs a console.
   'stays-drained': {
     file: 'source/change/turn/job.ts',

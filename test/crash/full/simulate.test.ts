@@ -21,6 +21,7 @@ const searches: Record<
   Exclude<
     keyof typeof plants,
     | 'rest-after-fault'
+    | 'old-fault-blocks'
     | 'rmpeer-twice'
     | 'dead-end'
     | 'removed-comes-back'
@@ -164,6 +165,14 @@ it('notices the planted fault rest-after-fault', async () => {
     'VIOLATION of confirmed: ',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('notices the planted fault old-fault-blocks beside a path that could not be tested', async () => {
+  const schedule =
+    'seed 10002853 peers 3 encrypted names; 70s set-mtu anna; ran:lock-release#1 kill receiver 12s; ran:lock-release#1+11s password ben; sent:write-environment#1 mute sender h3 90s; sent:write-environment#1+11s resume ben';
+  expect((await simulate('--plant=old-fault-blocks', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of resumable: ',
+  );
 });
 
 it.each([

@@ -13,9 +13,10 @@
 //   neither a container nor a unit when the change began. Going on without a host names its replicas.
 // - `result`: it doesn't apply to a host on which a step was skipped. A chosen password that reached no host may be replaced
 //   by a generated one, after a warning.
-// - `resumable`: a resumed change may stop at a check for the reasons in `needsRepair`, and a console whose config has the
-//   old address of a moved host can't resume a change that was begun with the new one. The last operator first does by hand
-//   what the change needs: she starts weave after an incomplete reset, and stops one that a reboot has started.
+// - `resumable`: a resumed change may stop at a check for the reasons in `needsRepair` and `isUntestedMtuFault`,
+//   and a console whose config has the old address of a moved host can't resume a change that was begun with the new one.
+//   The last operator first does by hand what the change needs: she starts weave after an incomplete reset, and stops
+//   one that a reboot has started.
 
 import { memoize } from '../../../source/base/memoize.ts';
 import type { Weaver } from '../../../source/demo/world/host.ts';

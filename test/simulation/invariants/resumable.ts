@@ -42,6 +42,27 @@ const needsRepair = ({ kind, wish }: Change, site: Site): string | null => {
   return ['reclaim-peer', 'replace-dead-peer'].includes(kind) && host?.weaver ? 'a dead peer is back' : null;
 };
 
+/**
+ * Whether the final check stops only at large packets between bridges whose MTUs differed before the change, on paths that
+ * its first test could not try. The console can't know that this fault is old, so it must block. `traffic` names the repair.
+ */
+const isUntestedMtuFault = (obstacle: string, { wish }: Change, { hosts, history }: Site): boolean => {
+  const [, between = ''] =
+    /^summary blocked: Large packets are lost between ((?:(?!\. ).)+)\. For the cause, run: \S+ traffic$/.exec(
+      obstacle,
+    ) ?? [];
+  const ends = hosts
+    .filter(({ words }) => between.split(/[ ,()]+/).some((word) => words.includes(word)))
+    .map((host) => history.before(wish, host));
+  const mtus = hosts.flatMap((host) =>
+    history.members.has(host.address) ? history.before(wish, host).mtu : [],
+  );
+  return (
+    new Set(mtus).size > 1 &&
+    ends.some((down) => !down.isRunning && ends.every((end) => end === down || end.mtu !== down.mtu))
+  );
+};
+
 /** A peer that stopped before its reset was complete must run again, if this same change is to finish. */
 const startForReset = ({ kind, wish: { target } }: Change, { hosts }: Site): void => {
   const machine = hosts.find(({ address }) => address === target)?.machine;
@@ -98,5 +119,7 @@ export const demandResumable = async (
   else if (isRefused) log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
   else if (dora.obstacle === null) log.count('resumed after the faults', 'finished');
   else if (repair !== null) log.count('resumed after the faults', `blocked as ${repair}`);
+  else if (isUntestedMtuFault(dora.obstacle, left, site))
+    log.count('resumed after the faults', 'blocked as the MTUs differed on a path that could not be tested');
   else log.violate('resumable', `${left.kind} can't be finished. ${dora.obstacle}`);
 };

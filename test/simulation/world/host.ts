@@ -41,7 +41,12 @@ export const isChange = ({ effect, name }: Command): boolean =>
   effect === 'changes' && !name.startsWith('lock-') && name !== 'traffic' && name !== 'trace';
 
 /** What a change may alter on a host, at one moment. */
-export type Settings = { readonly file: string | null; readonly weaver: Weaver | null; readonly mtu: number };
+export type Settings = {
+  readonly file: string | null;
+  readonly weaver: Weaver | null;
+  readonly mtu: number;
+  readonly isRunning: boolean;
+};
 
 /** A host as SSH finds it: it runs the console's commands. */
 export class Host {
@@ -111,7 +116,12 @@ export class Host {
   }
 
   get settings(): Settings {
-    return { file: this.environmentFile, weaver: this.machine.host.weaver, mtu: this.machine.host.path.mtu };
+    return {
+      file: this.environmentFile,
+      weaver: this.machine.host.weaver,
+      mtu: this.machine.host.path.mtu,
+      isRunning: this.weaver !== null,
+    };
   }
 
   get hidesLock(): boolean {
