@@ -495,6 +495,11 @@ it.each([
     /Add h4: done.*dora plans align/s,
   ],
   [
+    'no guessed entry leaves PEERS once a person has denied the peer that goes with it',
+    'seed 10002657 peers 4 two-networks literal colleague; seen:calm#1+0s hand-remove h4; seen:calm#2+0s reimage h4; seen:calm#3+0s die h4; seen:calm#5+0s reimage h4; seen:calm#8+0s die h4; seen:calm#9+0s die h1',
+    'may be that of another host',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

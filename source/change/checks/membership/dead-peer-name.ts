@@ -179,6 +179,10 @@ function warnOfOverruledRecord(context: CheckContext, id: HostAddress, found: De
 function warnOfNoRmpeer({ view, saved }: CheckContext, id: HostAddress): CheckIssue {
   const peer = removalState.read(saved).chosenName === null ? view.identities.peerOf(id) : null;
   const ownsAddresses = findUnreachableOwners(view.reports).some(({ name }) => name === peer?.name);
+  const [entry] = view.identities.rows().find((row) => row.id === id)?.entries ?? [];
+  // The entry and the peer are guessed together, so a no to the peer leaves no reason to take that entry out.
+  if (peer && ownsAddresses && entry?.evidence.source === 'guess')
+    return msg`You chose "${NO_PEER}", so ${id} is not the peer ${formatPeerRef(peer)}. Then ${entry.address} in PEERS may be that of another host, too. In the config, give each host both "address" (as in PEERS) and "host", and delete those that are no longer peers.`;
   if (peer === null || peer.evidence.source === 'guess' || !ownsAddresses)
     return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
   const record = describeDeadPeerName(id, { kind: 'known', ref: peer, evidence: peer.evidence });
