@@ -187,6 +187,14 @@ const found = {
     10002688,
     '0s service kv:majority:check:exits:slow all; 0s drains all 15s; 100s restart-all anna; seen:stop#1+0.5s stop-replica kv h3 40s',
   ],
+  'a replica is recreated within a second, soon after its return': [
+    10003153,
+    '0s service kv:majority:policy:compose:exits all; 100s restart-all anna; ran:unit-stop#2+9s redeploy kv h2',
+  ],
+  'a replica that was unhealthy before its stop is recreated after it, and hangs': [
+    10003079,
+    '0s service kv:majority:rare-check:rm:attach:slow all; 100s restart-all anna; seen:stop#1+0.5s hang-stop kv h1 900s; 90s hang-start kv h3 40s; seen:stop#2+2s hang-start kv h1 900s',
+  ],
 };
 
 it.each(Object.entries(found))('keeps its promises if %s', async (_, [seed, events]) => {

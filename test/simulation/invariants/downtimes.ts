@@ -46,6 +46,7 @@ export function watchDowntimes({ replicas }: Workloads, log: Log) {
     away: createSpans(RELAPSE),
     downByStop: createSpans(),
     wasDown: false,
+    lastStart: null as { readonly name: string; readonly at: number } | null,
     /** A new version is also away until it takes over, though the old one serves. */
     versions: new Map<string, ReturnType<typeof createSpans>>(),
   });
@@ -100,7 +101,12 @@ export function watchDowntimes({ replicas }: Workloads, log: Log) {
         const isByStop = history.wasDown ? history.downByStop.isOpen() : stops.has(host);
         history.downByStop.note(isDown && isByStop, now);
         history.wasDown = isDown;
-        const isAway = isDown || !replica.serves() || replica.showsTrouble() || isWithdrawn(host);
+        const start = { name: container.options.name, at: container.startedAt };
+        // A restart may fit between two looks.
+        const hasRestarted = history.lastStart?.name === start.name && history.lastStart.at !== start.at;
+        history.lastStart = start;
+        const isAway =
+          isDown || hasRestarted || !replica.serves() || replica.showsTrouble() || isWithdrawn(host);
         history.away.note(isAway, now);
         const { nextName } = replica;
         if (nextName && !history.versions.has(nextName)) history.versions.set(nextName, createSpans(RELAPSE));

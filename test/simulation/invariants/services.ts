@@ -88,7 +88,9 @@ export const watchServices = (
   /** Since when a hook has kept the host of a replica out of service. */
   const withdrawnSince = times();
   /** The replicas that ran on their network until a stop of their host's weave. */
-  const stopped = new Set<Member>();
+  const stopped = new Map<Member, { readonly weaver: Host['weaver']; readonly failedAt?: number }>();
+  /** When a failure began that the replica had before that stop, and with which it ran on afterwards. */
+  const oldFailures = times();
 
   const wasNamed = (member: Member, { change }: Turn): boolean => {
     const { host } = member;
@@ -136,9 +138,10 @@ export const watchServices = (
   };
 
   const judgeEnd = (texts: readonly string[]): void => {
-    const lost = [...stopped].filter(
+    const lost = [...stopped.keys()].filter(
       (one) =>
         one.isLost() &&
+        oldFailures.get(one) !== troubleSince.get(one) &&
         history.members.has(one.host.address) &&
         (troubleSince.get(one) ?? Infinity) < world.now - LAST_READING &&
         (mustNotAsk || !mentions(texts.join(' '), one)),
@@ -156,7 +159,8 @@ export const watchServices = (
       if (world.now - since > RECOVERY) recoveredAt.set(member, world.now);
     for (const own of members().filter((one) => one.host === host)) {
       judgeTaking(turn, own, act);
-      if (act === 'stops' && !own.isLost()) stopped.add(own);
+      if (act === 'stops' && !own.isLost())
+        stopped.set(own, { weaver: host.weaver, failedAt: troubleSince.get(own) });
     }
   };
 
@@ -171,6 +175,10 @@ export const watchServices = (
         track(goneSince, member.hasLeftNoTrace());
         track(withdrawnSince, awaitedHooks(member.host).length > 0);
         track(wellSince, member.serves() && !troubleSince.has(member) && !withdrawnSince.has(member));
+      }
+      for (const [member, { weaver, failedAt }] of stopped) {
+        const isWeaveBack = member.host.weaver !== null && member.host.weaver !== weaver;
+        if (failedAt !== undefined && isWeaveBack && !member.isLost()) oldFailures.set(member, failedAt);
       }
       const answer = history.answers.find(({ check }) => !(check === JOINT_DRAIN_CHECK && drainsAllAtOnce));
       if (mustNotAsk && answer)
