@@ -1,4 +1,5 @@
 import type { HostAddress } from '../host/inventory.ts';
+import { ROLLBACK_NOTE } from '../lock/record.ts';
 
 /**
  * What a change remembers because nobody can read it later, such as the addresses that a removed peer owned.
@@ -101,7 +102,7 @@ export const changeState = defineState({
   /** The weave versions that the restarted peers will start with. */
   nextVersions: listField('versions'),
   /** Set once a person has chosen the procedure's rollback. */
-  rollingBack: flagField('rolling-back'),
+  rollingBack: flagField(ROLLBACK_NOTE),
   /** The peers whose weave the change had stopped or started when the rollback was chosen. */
   restartedPeers: listField('restarted'),
 });

@@ -110,6 +110,9 @@ export type LockStep = z.infer<typeof step>;
 /** The content of `lock.json` on each peer: who holds the lock, for which change. All text is cleaned. */
 export type LockRecord = z.infer<typeof record>;
 
+/** The key in a step's `notes` that is set once the change has switched to its rollback. */
+export const ROLLBACK_NOTE = 'rolling-back';
+
 /** Returns the position of a step as people see it. For a record of an older version, that is the raw step number. */
 export const stepPosition = ({ place, index, of }: LockStep): StepPosition => place ?? { index, of };
 

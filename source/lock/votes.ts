@@ -3,7 +3,7 @@ import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import type { PeerLock, RecordSeen } from './answers.ts';
-import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
+import { type LockRecord, type LockStep, mayHaveChanged, ROLLBACK_NOTE } from './record.ts';
 
 // A record without a lease is left behind. Taking it
 // over needs a person's consent, and raises the record's epoch.
@@ -197,7 +197,11 @@ const sentOrder: readonly LockStep['sent'][] = ['nothing', 'earlier', 'this'];
 const progress = ({ step }: LockRecord): number =>
   step === null ? 0 : step.index * sentOrder.length + sentOrder.indexOf(step.sent);
 
-const newerFirst = (a: LockRecord, b: LockRecord): number => b.epoch - a.epoch || progress(b) - progress(a);
+/** A rollback counts its steps anew, and never turns back into the change. */
+const direction = ({ step }: LockRecord): number => (step?.notes?.[ROLLBACK_NOTE] ? 1 : 0);
+
+const newerFirst = (a: LockRecord, b: LockRecord): number =>
+  b.epoch - a.epoch || direction(b) - direction(a) || progress(b) - progress(a);
 const isNewerThan = (a: LockRecord, b: LockRecord): boolean => newerFirst(b, a) > 0;
 
 /** Returns the record with the highest epoch, then the most progress, then the highest heartbeat number. */

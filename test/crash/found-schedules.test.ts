@@ -500,6 +500,11 @@ it.each([
     'may be that of another host',
   ],
   [
+    'a rollback that only half of the peers have on record is resumed as a rollback',
+    'seed 10004092 peers 4 encrypted names; 70s password-off anna; ran:write-environment#1 mute sender h4,h3 90s; sent:change#1+0.1s restore sender',
+    'dora comes to restart-back',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

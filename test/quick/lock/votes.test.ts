@@ -43,7 +43,9 @@ it('gives two consoles that each add a host never both enough votes', () => {
 
 describe('the record from which a change is resumed', () => {
   const sent = { ...record, step: at('rmpeer', 'this', 3) };
+  const rollback = { step: { ...at('restore', 'this', 2), notes: { 'rolling-back': ['yes'] } } };
   it.each([
+    ['a rollback', rollback],
     ['a later step', { step: at('forget', 'earlier', 4) }],
     ['that the command was not sent', { epoch: 2, step: at('rmpeer', 'earlier', 3) }],
     ['other notes', { beat: 99, step: { ...sent.step, notes: { executor: ['p1'] } } }],
@@ -54,6 +56,11 @@ describe('the record from which a change is resumed', () => {
 
   it('is the newest one if a majority may have it', () => {
     expect(decideOn([left(begun), left(sent), gone])).toMatchObject({ record: sent });
+  });
+
+  it('is that of a rollback, although the change had come to a later step', () => {
+    const rolledBack = { ...sent, ...rollback };
+    expect(decideOn([left(sent), left(rolledBack), gone])).toMatchObject({ record: rolledBack });
   });
 });
 
