@@ -1,6 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { formatCount, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedDowntime } from '../../journal/outage.ts';
@@ -44,13 +45,28 @@ const formatDowntime = ({ name, since, seconds, isUpperBound }: Downtime): strin
   `${name} ${since} ${seconds ?? '-'}${isUpperBound ? ' within' : ''}`;
 
 /** What the downtimes of a host are measured against. */
-type Scene = Evidence & { readonly baseline: Baseline; readonly joinedAt: number };
+type Scene = Evidence & {
+  readonly baseline: Baseline;
+  readonly joinedAt: number;
+  /** When the host's job ended, or the stop if that is not known. */
+  readonly jobEndedAt: number;
+};
+
+/** A console that follows a job looks at the applications sooner after its end. */
+const FIRST_LOOK = 2 * STEADY_TIME;
+
+/** Whether an application had time to return and fail again before a console first looked. */
+function mayHaveServedUnseen({ verdict }: Comparison, { baseline, jobEndedAt }: Scene): boolean {
+  const upSince = ('uptime' in verdict && verdict.uptime?.since) || Number.POSITIVE_INFINITY;
+  const wasUnwatched = baseline.stop === 'job' && (baseline.backAt ?? 0) > jobEndedAt + FIRST_LOOK;
+  return wasUnwatched && upSince > jobEndedAt + STEADY_TIME;
+}
 
 /** On a host whose weave kept running, an application was away only from its own failure on. */
 const awaySince = (one: Comparison, scene: Scene): FailureTime =>
   scene.baseline.stop === 'elsewhere'
     ? failureTime(one, scene.baseline.stoppedAt, scene)
-    : { since: scene.baseline.stoppedAt };
+    : { since: scene.baseline.stoppedAt, isUpperBound: mayHaveServedUnseen(one, scene) || undefined };
 
 /** A container that came up before weave did had no network until then, or until it was attached by hand. */
 function servingSince(
@@ -140,12 +156,14 @@ export function saveDowntimes(context: CheckContext, id: HostAddress, baseline: 
   const stoppedAt = Math.max(baseline.stoppedAt, retriedAt);
   // A stop that was called off has cut nothing off.
   const stop = weaveStartedAt < stoppedAt - CLOCK_TOLERANCE ? 'elsewhere' : baseline.stop;
+  const job = knownValue(lookUpHost(context, id).facts?.job);
   const scene = {
     baseline: { ...baseline, stop, stoppedAt },
     workload: workloadOn(context, id),
     weaveStartedAt,
     lastAnswerAt,
     joinedAt,
+    jobEndedAt: Math.max(stoppedAt, job?.parts.at(-1)?.end?.at ?? 0),
   };
   const before = savedDowntimes(context.saved, id);
   const after = compareOn(context, id).reduce((all, one) => withVerdict(all, one, scene), before);
