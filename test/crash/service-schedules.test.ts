@@ -195,6 +195,22 @@ const found = {
     10003079,
     '0s service kv:majority:rare-check:rm:attach:slow all; 100s restart-all anna; seen:stop#1+0.5s hang-stop kv h1 900s; 90s hang-start kv h3 40s; seen:stop#2+2s hang-start kv h1 900s',
   ],
+  "a replica that was deleted before the change returns while another host's is lost": [
+    10004227,
+    '0s service api:rare-check:rm:attach:compose h1,h3; 100s restart-all anna; 90s crash-replica api h3 40s; ran:unit-stop#1+20s reboot h1 60s',
+  ],
+  "a replica that crashed before the change is started while another host's is lost": [
+    10004815,
+    '0s service kv:majority:compose:crashes all; 100s restart-all anna; 97s crash-replica kv h2 15s',
+  ],
+  'a replica hangs in its start during a rollout of another version': [
+    10004549,
+    '0s service kv:majority:check all; 100s maintain anna h3; 97s roll-out kv h3; 97s hang-start kv h1 900s',
+  ],
+  'a host reboots after its restart, while no console watches': [
+    10004591,
+    '0s service kv:majority:unit:attach:crashes all; 100s restart-all anna; ran:unit-stop#2+0s crash anna; ran:unit-stop#2+25s resume ben; ran:unit-stop#2+20s reboot h2 25s',
+  ],
 };
 
 it.each(Object.entries(found))('keeps its promises if %s', async (_, [seed, events]) => {

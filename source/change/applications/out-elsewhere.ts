@@ -93,7 +93,12 @@ function isMissed(down: SeenContainer, workload: Workload, atStake: readonly AtS
   const ranLong = exit.at - startedAt >= LONG_RUN;
   // A replica that was just deployed is too young to prove that it is a service.
   const isService = ({ role }: AtStake) => ranLong || role === 'service' || (role === 'new' && !hasFinished);
-  const isTwin = (other: AtStake) => isService(other) && other.image === image && sharesName(down, other);
+  // Another version that has been down for long is more likely what an old rollout has left.
+  const mayBeRollout = status === 'created' || workload.now - exit.at < LONG_RUN;
+  const isTwin = (other: AtStake) =>
+    isService(other) &&
+    sharesName(down, other) &&
+    (other.image === image || (mayBeRollout && sharesImage(down, other)));
   return !isJob && running.length === 0 && atStake.some(isTwin);
 }
 

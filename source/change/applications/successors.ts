@@ -34,13 +34,23 @@ function matchOnHost(host: HostPair) {
   };
 }
 
+/** Whether a container, or one of its name, had ended on its host before the stop. */
+function wasDownBefore({ container, workload, baseline }: Successor): boolean {
+  const namesakes = [...workload.exits.values()].filter(({ name }) => name === container.name);
+  return [container.exit, ...namesakes].some(({ at }) => at > 0 && at < baseline.stoppedAt);
+}
+
 /**
  * Finds each container of the baselines again: by its id or name, or else as a new one on any host that shares an
  * alias with it. No container stands for two, so a replica never covers for another.
  */
 export function matchContainers(hosts: readonly HostPair[]): ReadonlyMap<ListedContainer, Successor> {
   const local = hosts.map(matchOnHost);
-  const anywhere = { gone: local.flatMap(({ gone }) => gone), fresh: local.flatMap(({ fresh }) => fresh) };
+  const anywhere = {
+    gone: local.flatMap(({ gone }) => gone),
+    // No baseline has a replica that was down when the change began.
+    fresh: local.flatMap(({ fresh }) => fresh).filter((one) => !wasDownBefore(one)),
+  };
   const replacements = new Map<ListedContainer, Successor>();
   const taken = new Set<Successor>();
   for (const { gone, fresh } of [...local, anywhere])
