@@ -33,8 +33,10 @@ export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }
       );
       // Weave needs no entry for the host itself.
       const kept = [host.address, ...removed, ...replaced, ...(listIn(now, hosts) ?? [])].map(formerAddress);
+      // An add that was given up leaves its new hosts in each other's files.
+      const isLitter = (one: string) => !members.has(host.address) && !members.has(one) && !host.weaver;
       const lost = (listIn(before, hosts) ?? [...members]).filter(
-        (one) => !kept.includes(formerAddress(one)),
+        (one) => !kept.includes(formerAddress(one)) && !isLitter(one),
       );
       if (lost.length > 0)
         log.violate('peers-kept', `PEERS on ${host.id} lacks ${lost.join(' ')}, which nobody removed.`);
