@@ -505,6 +505,16 @@ it.each([
     'dora comes to restart-back',
   ],
   [
+    'a host can be added alone after an add of several was given up',
+    'seed 10004993 peers 5 spares 2 encrypted; 70s add anna h6,h7; ran:lock-release#1+0.1s add ben h6; sent:unit-enable-now#1 cut sender receiver 3s',
+    'ben sees finished',
+  ],
+  [
+    'no sync is advised from a host that is back with stale data',
+    'seed 10004251 peers 3 spares 2 names two-networks literal colleague; seen:calm#1+0s die h1; seen:calm#2+20s hand-add-short h1; seen:calm#4+20s hand-add h1; seen:calm#5+20s die h1; seen:calm#6+0s rotate-log h1,h2,h3,h4,h5; seen:calm#6+20s come-back h1',
+    'Reset stale peer db1.a.example: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

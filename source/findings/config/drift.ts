@@ -228,6 +228,11 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
   };
 };
 
+const stalePeers = ({ returned, peers }: FindingContext): readonly HostAddress[] =>
+  peers.flatMap(({ id }) =>
+    returned.some(({ address, data }) => address === id && data === 'stale') ? id : [],
+  );
+
 /** Whether another finding covers a difference between lists of peers. */
 const isReportedElsewhere = (
   context: FindingContext,
@@ -235,7 +240,7 @@ const isReportedElsewhere = (
 ): boolean => {
   if (!isAboutLists) return false;
   // The finding about such a host offers both ways, or the rest of its removal, which a sync would partly undo.
-  const halfway = [...undecidedMembers(context), ...halfRemovedPeers(context)];
+  const halfway = [...undecidedMembers(context), ...halfRemovedPeers(context), ...stalePeers(context)];
   if (failsOnlyFor(context, alarm.rule, halfway)) return true;
   // If no host lists all peers, `reportUneditableLists` says so.
   if (lacksFullList(context)) return true;
