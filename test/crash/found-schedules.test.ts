@@ -515,6 +515,11 @@ it.each([
     'Reset stale peer db1.a.example: done',
   ],
   [
+    'a stale host and one of two members are a majority for its reset',
+    'seed 10004710 peers 3 spares 2 two-networks literal colleague; seen:calm#1+0s die h2; seen:calm#2+0s come-back h2',
+    'Reset stale peer h2: done',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

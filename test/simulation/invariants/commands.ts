@@ -99,7 +99,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         isOwn(one) && lockFileOn(one)?.step?.sent === 'this' && now - (one.lock.file?.at ?? now) <= LEASE,
     );
     const waived = hosts.filter((one) => turn.waived?.includes(one.address) && !locked.includes(one));
-    if (!history.isMajority([...locked, ...waived]))
+    if (!history.isMajority([...locked, ...waived], change.wish.target))
       log.violate('locked', `${what} was sent with the lock on ${named(locked)} only.`);
     if (waived.length > 0) history.waived.set(change.id, waived);
     let isFirst = false;

@@ -147,10 +147,13 @@ export class History {
     this.#ended.add(id);
   }
 
-  /** A host that is halfway in or out may count as a peer or not. */
-  isMajority(hosts: readonly Host[]): boolean {
+  /** A host that is halfway in or out may count as a peer or not. So may a removed one that is the `target` of a change. */
+  isMajority(hosts: readonly Host[], target?: string | null): boolean {
+    const returned = hosts
+      .filter(({ address, words }) => this.gone.has(address) && words.includes(target ?? ''))
+      .map(({ address }) => address);
     const among = (set: ReadonlySet<string>) => hosts.filter(({ address }) => set.has(address)).length;
-    return 2 * among(this.members) + among(this.halfway) > this.members.size;
+    return 2 * among(this.members) + among(new Set([...this.halfway, ...returned])) > this.members.size;
   }
 }
 
