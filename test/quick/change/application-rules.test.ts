@@ -13,6 +13,7 @@ import {
   applicationsOf,
   exitEvent,
   FAILED,
+  NEVER,
   STOPPED,
   stampAt,
   state,
@@ -335,9 +336,16 @@ describe('after the start', () => {
 
   it('the end names a container that was replaced on another host', () => {
     const { settled, text } = afterStart([weave(), api('v1')], [weave()], {
-      onH1: [twin, [...twin, api('v2', { started: 8 })]],
+      onH1: [twin, [...twin, api('v2', { started: 8, ended: NEVER })]],
     });
     expect([text, textOf(describeEnded(settled, [h2]) ?? '')]).toEqual(['', `v1 on ${h2}`]);
+  });
+
+  it('a replica that was down before the change replaces none on another host', () => {
+    const { text } = afterStart([weave(), api('v1')], [weave()], {
+      onH1: [twin, [...twin, api('v2', { started: 8, ended: -600 })]],
+    });
+    expect(text).toBe('block: The container v1 on h2 no longer exists.');
   });
 
   it('the replacement of a service is no job under its new name', () => {

@@ -19,6 +19,9 @@ export const unit = (name: string, ...properties: readonly string[]): string =>
     ...properties,
   ].join(';');
 
+/** What Docker reports as the end of a container that has never ended. */
+export const NEVER = (Date.parse('0001-01-01T00:00:00Z') - timeAt(0)) / 1000;
+
 /** A container that has run for an hour. `checks` are the times of its health checks, negative if one has failed. */
 export const state = (
   name: string,
