@@ -520,6 +520,11 @@ it.each([
     'Reset stale peer h2: done',
   ],
   [
+    'a peer that has missed its mark and is back does not hold up rmpeer',
+    'seed 10006716 peers 5; 0s die h1; 0s reboot h3 80s; 70s remove-dead anna h1; sent:lock-record#22 stall receiver 1s',
+    'anna sees finished',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -184,7 +184,7 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, moreChecks: read
       deadPeerOwnsAddresses(id, remaining),
       ...deadHosts.map((host) => unitDisabled(host, { orAway: true })),
       ...canRunAsRoot(on),
-      ...remaining.map((host) => tombstoneWritten(host, run)),
+      ...remaining.map((host) => tombstoneWritten(host, run, { orWasAbsent: host !== on })),
       noEarlierRmpeerPending(id, remaining, run),
       allPeersKnown(removal),
       ...moreChecks,

@@ -9,10 +9,10 @@ import type { Tombstone } from '../../../host/tombstone.ts';
 import { type PeerName, ringEntries } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
 import { type Check, type CheckContext, checkFactory, checkOn, mandatoryCheckOn } from '../check.ts';
-import { checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
+import { acceptedAbsentPeers, checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports } from '../reports.ts';
-import { type CheckIssue, inconclusive, unreadResult, warnUnless } from '../result.ts';
+import { type CheckIssue, inconclusive, pass, unreadResult, warnUnless } from '../result.ts';
 import { nameToRemove } from './dead-peer-name.ts';
 
 // `weave rmpeer` makes one peer, the "executor", take over the addresses of a dead one. Before that, each peer gets a
@@ -83,9 +83,9 @@ function describeOtherExecutor(on: HostAddress, mark: Tombstone, executor: HostA
 
 /**
  * Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor
- * of rmpeer.
+ * of rmpeer. `orWasAbsent` excuses a host that has missed its step and is back, since no later step would mark it.
  */
-export const tombstoneWritten = (on: HostAddress, run: string): Check =>
+export const tombstoneWritten = (on: HostAddress, run: string, { orWasAbsent = false } = {}): Check =>
   checkOn([on], `marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
     const { peerName: name, executor = null, ownedRanges } = removalState.read(context.saved);
     if (name === undefined) return inconclusive('The peer name is not known.');
@@ -95,7 +95,10 @@ export const tombstoneWritten = (on: HostAddress, run: string): Check =>
       const ofThisRun = marks.find((mark) => mark.name === name && mark.run === run);
       // No rmpeer is sent for a peer that owns nothing, so the mark of an earlier change will do.
       if (ownedRanges?.length === 0 && marks.some((mark) => mark.name === name)) return null;
-      if (ofThisRun === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
+      if (ofThisRun === undefined)
+        return orWasAbsent && acceptedAbsentPeers(context).includes(on)
+          ? pass(msg`${hostRef(on)} was away, and the marks on the other peers are enough`)
+          : msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
       if (ofThisRun.executor === executor) return null;
       return describeOtherExecutor(on, ofThisRun, executor);
     });

@@ -308,6 +308,21 @@ describe('rmpeer', () => {
     ]);
   });
 
+  it.each<[string, string, readonly Tombstone[], boolean]>([
+    ['needs no mark on a peer that was away and is back', 'h2', [], false],
+    ['needs it on the peer that runs rmpeer', 'h1', [], true],
+    [
+      'is blocked if the mark of such a peer names another executor',
+      'h2',
+      [markOf({ executor: host('h2') })],
+      true,
+    ],
+  ])('%s', (_, name, marks, isBlocked) => {
+    const noted = { ...saved, away: [host(name)] };
+    const context = dead({ saved: noted, hosts: { ...marked, [name]: marking(name, marks) } });
+    expect(issues(remove, 'rmpeer', context, noted).includes(`block marked:${name}`)).toBe(isBlocked);
+  });
+
   it('is not sent while an earlier one may be on its way', () => {
     const four = changeOf('reclaim-peer', [...members, 'h4'], 'h5');
     const given = earlier({ executor: host('h4') });
