@@ -387,7 +387,12 @@ it.each([
   [
     'a power cut in a drain and the later restart are two downtimes',
     'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains all 45s; 100s restart anna h2; seen:drain#1+8s reboot h2 40s',
-    /the record has 5\d s for kv-2.*the record has 4\d s for kv-2/s,
+    /the record has at most 5\d s for kv-2.*the record has 4\d s for kv-2/s,
+  ],
+  [
+    'the downtime of a watched restart is exact, also after a long drain',
+    'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains all 45s; 100s restart anna h2',
+    /the record has 4\d s for kv-2/,
   ],
   [
     'the downtime in a reboot of another host counts from its last answer',

@@ -142,8 +142,11 @@ export function withWaitForApplications(step: Step, site: Site): Step {
   const started = trafficOf(step)?.only;
   const { hasSlowOnes, hosts: listedByEarlierRelease = [] } = siteState.read(saved);
   const takesTime = hasSlowOnes || listedByEarlierRelease.length > 0;
+  // The end of a job tells whether its applications had time to return and fail unseen.
+  const ranJob = hosts.filter((id) => savedBaseline(saved, id)?.stop === 'job');
+  const reading = alsoReading(step, readsOn(ranJob, 'job'));
   return {
-    ...alsoSaving(step, (context) => saveEach(hosts, (id) => settleBaseline(context, id))),
+    ...alsoSaving(reading, (context) => saveEach(hosts, (id) => settleBaseline(context, id))),
     ...(takesTime && started && { title: msg`Test traffic and applications of ${hostRef(started)}` }),
     // A pause that frees the lock would forget what is missing.
     ...(takesTime &&
