@@ -12,6 +12,7 @@ import {
   sshdSite,
   startHolder,
 } from '../support/lock/lock-site.ts';
+import { takeOver } from '../support/lock/take-over.ts';
 import { needs } from '../support/runner/requirements.ts';
 
 const SITES = [
@@ -107,10 +108,14 @@ describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite)
 
       holder.child.kill('SIGSTOP');
       await expect.poll(() => seenBy(ben)).toMatchObject({ kind: 'left-behind', peers: ben.peers });
+      // A holder that wakes up takes a free lease again, and may do so before its command arrives.
+      const lock = await takeOver(ben.lockClient, ben.peers, await ben.lockClient.status(ben.peers));
+      await expect.poll(() => lock.report().have).toBe(5);
       holder.child.stdin?.write(`${mark('after')}\n`);
       holder.child.kill('SIGCONT');
       expect(await holder.said()).toBe('exited 73 weave-console-fence lease');
       expect(existsSync(mark('after'))).toBe(false);
+      await lock.leave('release');
     });
   });
 });

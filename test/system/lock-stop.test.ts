@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../source/disk/clock.ts';
-import { validateTakeover } from '../../source/lock/consent.ts';
 import { LOCK_TIMING } from '../../source/lock/state.ts';
 import { createLockClient, type LockClient, type LockStatus } from '../../source/session/lock/lock-client.ts';
 import { names, request } from '../support/lock/lock-request.ts';
+import { takeOver } from '../support/lock/take-over.ts';
 import { built } from '../support/runner/programs.ts';
 import { needs } from '../support/runner/requirements.ts';
 import { LocalLink } from '../support/shell/local-shell.ts';
@@ -66,24 +66,6 @@ const until = async (found: (status: LockStatus) => boolean): Promise<LockStatus
 const isLeftEverywhere = ({ decision, evidence }: LockStatus): boolean =>
   decision.kind === 'left-behind' && evidence.every(({ lease }) => lease?.kind === 'free');
 
-const takeOver = async (status: LockStatus) => {
-  const said = { typed: 'first-', reason: 'she went home', cluster: 'prod' };
-  if (status.takeover === null || validateTakeover(status.takeover, said) !== null)
-    throw new Error('no consent');
-  const left = status.decision.kind === 'left-behind' ? status.decision.record : null;
-  const takeover = { consent: status.takeover, step: left?.step ?? null };
-  for (;;) {
-    const taken = await lockClient.acquire(
-      request(peers, { who: 'ben@desk', reason: said.reason, takeover }),
-    );
-    if (taken.ok) return taken.lock;
-    if (taken.result.kind !== 'refused' || taken.result.why.kind !== 'too-soon')
-      throw new Error(JSON.stringify(taken));
-    const { wait } = taken.result.why;
-    await new Promise((resolve) => setTimeout(resolve, wait));
-  }
-};
-
 describe('a holder that is stopped, or killed', needs('flock'), () => {
   it('loses the lease, and after another took over its commands end with 73 and change nothing', async () => {
     expect(await nextLine()).toBe('held');
@@ -97,7 +79,7 @@ describe('a holder that is stopped, or killed', needs('flock'), () => {
     });
     holder.kill('SIGSTOP');
     const status = await until(isLeftEverywhere);
-    const lock = await takeOver(status);
+    const lock = await takeOver(lockClient, peers, status);
     expect(lock.report()).toMatchObject({
       kind: 'held',
       record: { id: 'first-000001', epoch: 2, step: { id: 'launch' } },
@@ -131,7 +113,7 @@ describe('a holder that is stopped, or killed', needs('flock'), () => {
     expect(await lockClient.acquire(request(peers))).toMatchObject({
       result: { why: { kind: 'left-behind' } },
     });
-    const lock = await takeOver(status);
+    const lock = await takeOver(lockClient, peers, status);
     expect(lock.report().record.epoch).toBe(2);
     await lock.leave('release');
     expect((await lockClient.status(peers)).decision.kind).toBe('take');
