@@ -7,6 +7,7 @@ import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Severity } from '../../cluster/describe/peer-status.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
 import { undecidedMembers } from '../../cluster/members/queries.ts';
+import { hasStaleData } from '../../cluster/members/returned-peers.ts';
 import {
   CLOCK_LIMIT,
   clockRule,
@@ -228,19 +229,15 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
   };
 };
 
-const stalePeers = ({ returned, peers }: FindingContext): readonly HostAddress[] =>
-  peers.flatMap(({ id }) =>
-    returned.some(({ address, data }) => address === id && data === 'stale') ? id : [],
-  );
-
 /** Whether another finding covers a difference between lists of peers. */
 const isReportedElsewhere = (
   context: FindingContext,
   { alarm, isAboutLists, isMajorityWrong }: Difference,
 ): boolean => {
   if (!isAboutLists) return false;
+  const stale = context.peers.map(({ id }) => id).filter((id) => hasStaleData(context, id));
   // The finding about such a host offers both ways, or the rest of its removal, which a sync would partly undo.
-  const halfway = [...undecidedMembers(context), ...halfRemovedPeers(context), ...stalePeers(context)];
+  const halfway = [...undecidedMembers(context), ...halfRemovedPeers(context), ...stale];
   if (failsOnlyFor(context, alarm.rule, halfway)) return true;
   // If no host lists all peers, `reportUneditableLists` says so.
   if (lacksFullList(context)) return true;
