@@ -207,6 +207,10 @@ const found = {
     10004549,
     '0s service kv:majority:check all; 100s maintain anna h3; 97s roll-out kv h3; 97s hang-start kv h1 900s',
   ],
+  'a replica crashes just before the stop of its host, and is deleted after it': [
+    10007861,
+    '0s service kv:crashes h1,h3; 100s restart-all anna; seen:stop#1+2s crash-replica kv h1 900s; ran:unit-stop#1+4s delete-replica kv h1',
+  ],
   'a host reboots after its restart, while no console watches': [
     10004591,
     '0s service kv:majority:unit:attach:crashes all; 100s restart-all anna; ran:unit-stop#2+0s crash anna; ran:unit-stop#2+25s resume ben; ran:unit-stop#2+20s reboot h2 25s',

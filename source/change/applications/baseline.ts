@@ -35,6 +35,8 @@ export type ListedContainer = Listed &
     readonly aliases: readonly string[];
     /** Set by the comparison, which sees all hosts. It is not saved. */
     readonly isReplica?: true;
+    /** The same if the others of its service are as young as it is, so that all may be jobs. */
+    readonly hasYoungTwin?: true;
   };
 
 export type Application = (Listed & { readonly kind: 'unit' }) | ListedContainer;

@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
+import type { ContainerExit } from '../../host/applications/container-states.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -21,10 +22,10 @@ import {
   type Verdict,
 } from './health.ts';
 import {
+  amongPeers,
   hasEndedLikeItsKind,
   hasKindThatFinishes,
   hasPassedCheck,
-  isReplica,
   listApplications,
 } from './list.ts';
 import { type HostPair, matchContainers, type Successor } from './successors.ts';
@@ -54,7 +55,7 @@ const ENDED = { state: 'ended' } as const;
 const DELETED = { state: 'deleted', says: 'was deleted' } as const;
 
 /** The exit codes of a container that somebody has stopped. */
-const ORDERLY_EXITS: readonly (number | null)[] = [0, 137, 143];
+export const ORDERLY_EXITS: readonly (number | null)[] = [0, 137, 143];
 
 /** How long a start may take on a healthy site, with the pull of an image. */
 export const START_TIME = 120_000;
@@ -72,6 +73,16 @@ function describeFailure(unit: RelatedUnit): string {
   return `${isRestarting(unit) ? 'keeps failing' : 'has failed'} (${cause})${error === null ? '' : `: ${error}`}`;
 }
 
+/** Whether a unit has ended by itself, and not by the stop of weave or the reboot of its host. */
+function hasRunToItsEnd(before: Application, unit: RelatedUnit, { baseline }: HostPair): boolean {
+  if (before.role !== 'new') return before.role === 'job';
+  if (unit.exitCode || isOwed(before)) return false;
+  const { stop, stoppedAt, backAt } = baseline;
+  return (
+    stop === 'elsewhere' || (unit.activeAt ?? 0) > stoppedAt || (unit.inactiveAt ?? 0) >= (backAt ?? Infinity)
+  );
+}
+
 function judgeUnit(before: Application, host: HostPair): Verdict {
   const unit = host.workload.units?.get(before.name);
   if (unit === undefined)
@@ -86,7 +97,7 @@ function judgeUnit(before: Application, host: HostPair): Verdict {
       ? judgeUptime(since, host.workload.now)
       : { state: 'back', uptime: { since } };
   if (active !== 'inactive') return { state: 'failed', says: describeFailure(unit) };
-  if (before.role !== 'service') return ENDED;
+  if (hasRunToItsEnd(before, unit, host)) return ENDED;
   if (load === 'loaded') return { state: 'failed', says: 'is not running' };
   return wasCutOff(before, host)
     ? { state: 'failed', says: `can't be started, because it is ${load}` }
@@ -118,12 +129,18 @@ function judgeRunning(before: ListedContainer, { container, baseline, workload }
   return isChecked ? judgeHealth(container, baseline, workload.now) : steadiness;
 }
 
-/** Such a crash is better evidence that a container needs weave than its network is. */
-const hasCrashedAtRestart = (left: SeenContainer | undefined, { baseline }: HostPair): boolean =>
-  baseline.stop === 'job' &&
-  left !== undefined &&
-  left.exit.at >= baseline.stoppedAt &&
-  !ORDERLY_EXITS.includes(left.exit.code);
+/** Whether the way or the time of its end is better evidence that a container needs weave than its network or its age is. */
+function hasEndedWithWeave(
+  { hasYoungTwin }: ListedContainer,
+  exit: ContainerExit | undefined,
+  host: HostPair,
+): boolean {
+  const { stop, stoppedAt, backAt } = host.baseline;
+  // Docker's events have whole seconds.
+  const hasCrashed = exit !== undefined && exit.at > stoppedAt - 1_000 && !ORDERLY_EXITS.includes(exit.code);
+  if (stop === 'elsewhere') return hasCrashed && hasYoungTwin === true;
+  return hasCrashed || (hasYoungTwin === true && (exit?.at ?? 0) < (backAt ?? Infinity) + STEADY_TIME);
+}
 
 /** Whether a reboot, or a restart of Docker, may have ended a container. Both make Docker forget its events. */
 function wasEndedByWork(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
@@ -157,13 +174,17 @@ function mayBeOurDoing(
 /** Whether a container that no longer runs has done its work, or never depended on weave. */
 function hasFinished(before: ListedContainer, left: SeenContainer | undefined, host: HostPair): boolean {
   const { role, hasCheck } = before;
-  if (role === 'job') return true;
-  if (isBystander(before)) return !hasCrashedAtRestart(left, host) && !wasEndedByWork(before, left, host);
-  if (role === 'service' || isOwed(before) || (left && hasPassedCheck(left))) return false;
   const { stop } = host.baseline;
-  const { code = 0, at = 0 } = left?.exit ?? host.workload.exits.get(before.id) ?? {};
-  if (left === undefined || stop === 'elsewhere') return !hasCheck || code === 0;
-  return code === 0 && !mayBeOurDoing(before, left, at, host);
+  const exit = left?.exit ?? host.workload.exits.get(before.id);
+  const { code = 0, at = 0 } = exit ?? {};
+  if (isOwed(before) || hasEndedWithWeave(before, exit, host)) return false;
+  if (isBystander(before)) return role === 'job' || !wasEndedByWork(before, left, host);
+  if (role === 'service') return false;
+  // A reboot ends a job by a signal, and so does whoever cancels it on another host.
+  if (role === 'job') return code === 0 || stop !== 'job';
+  if (left && hasPassedCheck(left)) return false;
+  if (stop === 'elsewhere') return !hasCheck || code === 0;
+  return code === 0 && !(left && mayBeOurDoing(before, left, at, host));
 }
 
 const isAtWork = (unit: RelatedUnit, now: number): boolean =>
@@ -272,12 +293,12 @@ function compareNewcomers(
   id: HostAddress,
   host: HostPair,
   known: ReadonlySet<SeenContainer>,
-  amongPeers: (one: ListedContainer, host: HostPair) => ListedContainer,
+  workloads: readonly Workload[],
 ): readonly Comparison[] {
   const listed = listApplications(host.workload).filter(isContainer);
   return runningContainers(host.workload).flatMap((container) => {
     const found = known.has(container) ? undefined : listed.find((one) => one.id === container.id);
-    const application = found && amongPeers(found, host);
+    const application = found && amongPeers(found, host.workload, workloads);
     if (!application?.hasCheck || (application.role !== 'service' && container.isAutoRemoved)) return [];
     if (application.mark === 'broken' && host.baseline.stop === 'elsewhere') return [];
     const verdict = judgeRunning(application, { ...host, container });
@@ -289,22 +310,20 @@ function compare(hosts: ReadonlyMap<HostAddress, HostPair>): ReadonlyMap<HostAdd
   const successors = matchContainers([...hosts.values()]);
   const known = new Set([...successors.values()].map(({ container }) => container));
   const workloads = [...hosts.values()].map(({ workload }) => workload);
-  const amongPeers = (one: ListedContainer, { workload }: HostPair): ListedContainer =>
-    isReplica(one, workload, workloads) ? { ...one, role: 'service', isReplica: true } : one;
   const compareHost = (id: HostAddress, host: HostPair) =>
     host.baseline.applications.flatMap((application): Comparison | readonly [] => {
       const isBroken = application.mark === 'broken';
       if (application.kind === 'unit')
         return isBroken ? [] : { host: id, application, verdict: judgeUnit(application, host) };
       const successor = successors.get(application);
-      const before = amongPeers(application, host);
+      const before = amongPeers(application, host.workload, workloads);
       const verdict = (isBroken ? judgeBroken : judgeContainer)(before, successor, host);
       return verdict ? { host: id, application: before, current: successor?.container, verdict } : [];
     });
   return new Map(
     [...hosts].map(([id, host]) => [
       id,
-      [...compareHost(id, host), ...compareNewcomers(id, host, known, amongPeers)],
+      [...compareHost(id, host), ...compareNewcomers(id, host, known, workloads)],
     ]),
   );
 }

@@ -134,6 +134,9 @@ function describeOut(out: readonly OutApplication[]): readonly Message[] {
     ...described,
     ...(rest.length > 0 ? [msg`These are out, too: ${joinMessages(rest, '; ')}.`] : []),
     `If this change takes another replica away, the service may stop. Repair ${them} first, or accept to go on without ${them}.`,
+    ...(out.some(({ isStopped }) => isStopped)
+      ? ['If a container is only left over, docker rm ends this question.']
+      : []),
   ];
 }
 

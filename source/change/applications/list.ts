@@ -1,36 +1,39 @@
 import { memoize } from '../../base/memoize.ts';
-import type { ContainerState } from '../../host/applications/container-states.ts';
+import type { ContainerState, EndedContainer } from '../../host/applications/container-states.ts';
 import { isBatchJob, isFinishedWork } from '../../host/applications/dependents.ts';
 import type { RelatedUnit } from '../../host/applications/units.ts';
 import type { Application, ListedContainer, Role } from './baseline.ts';
 import { containerFault, unitFault } from './health.ts';
-import {
-  hasHealthCheck,
-  nameStem,
-  ownerOf,
-  runningContainers,
-  type SeenContainer,
-  type Workload,
-} from './workload.ts';
+import { indexByService, isSameService } from './same-service.ts';
+import { hasHealthCheck, ownerOf, runningContainers, type SeenContainer, type Workload } from './workload.ts';
 
 // Lists what runs on a host. Everything is a service unless it is young and nothing keeps it running.
 
 /** What has run for longer is no short job. */
 export const LONG_RUN = 300_000;
 
-/** Names that Docker has made up say nothing, and so are all alike. */
-const familyOf = (name: string): string => (/^[a-z]+_[a-z]+\d?$/.test(name) ? '' : nameStem(name));
+/** Each run of a job without `--name` gets another name of this form from Docker. */
+const mayBeMadeUp = (name: string): boolean => /^[a-z]+_[a-z]+\d?$/.test(name);
 
-/** Returns when the containers of the same image and a similar name have finished with 0. */
-function finishedRuns({ containers = [], exits }: Workload, own: SeenContainer): readonly number[] {
+type Run = Pick<EndedContainer, 'name' | 'image' | 'at'>;
+
+/** Returns the containers of a host that have finished with 0. */
+const listFinished = memoize(({ containers = [], exits }: Workload): readonly Run[] => {
   const stopped = containers
     .filter(({ status }) => status === 'exited')
     .map(({ id, exit, name, image }) => [id, { ...exit, name, image }] as const);
-  const isRestarted = (id: string) => containers.some((one) => one.id === id && one.status !== 'exited');
-  return [...new Map([...exits, ...stopped])].flatMap(([id, { code, at, name, image }]) =>
-    code === 0 && image === own.image && familyOf(name) === familyOf(own.name) && !isRestarted(id) ? at : [],
+  const restarted = new Set(containers.flatMap(({ id, status }) => (status === 'exited' ? [] : id)));
+  return [...new Map([...exits, ...stopped])].flatMap(([id, run]) =>
+    run.code === 0 && !restarted.has(id) ? run : [],
   );
-}
+});
+
+/** Returns when the containers of the same image and a similar name have finished. */
+const finishedRuns = (workload: Workload, own: SeenContainer): readonly number[] =>
+  listFinished(workload)
+    .filter(({ image }) => image === own.image)
+    .filter((run) => isSameService(run, own) || (mayBeMadeUp(run.name) && mayBeMadeUp(own.name)))
+    .map(({ at }) => at);
 
 const countFinishedRuns = (workload: Workload, own: SeenContainer, since: number): number =>
   finishedRuns(workload, own).filter((at) => at > since).length;
@@ -48,7 +51,7 @@ export const hasKindThatFinishes = (
 /** Returns the unit that keeps a container running. One that starts container after container is a scheduler. */
 function keeperOf(workload: Workload, container: SeenContainer): RelatedUnit | undefined {
   const owner = ownerOf(workload, container);
-  if (owner === undefined || isBatchJob(owner) || roleOfUnit(owner, workload.now) === 'job') return undefined;
+  if (owner === undefined || isRunByJob(container, workload)) return undefined;
   // systemd gives whole seconds.
   const activeAt = (owner.activeAt ?? workload.now) + 1_000;
   const isScheduled =
@@ -61,9 +64,8 @@ export const hasPassedCheck = ({ health, checks }: ContainerState): boolean =>
   health === 'healthy' || checks.some(({ hasPassed }) => hasPassed);
 
 function roleOfUnkeptContainer(workload: Workload, container: SeenContainer): Role {
-  const { hasRestartPolicy, isAutoRemoved, startedAt } = container;
-  if (hasRestartPolicy || workload.now - startedAt >= LONG_RUN) return 'service';
-  if (isAutoRemoved && !hasHealthCheck(container)) return 'job';
+  if (isEstablished(container, workload.now)) return 'service';
+  if (container.isAutoRemoved && !hasHealthCheck(container)) return 'job';
   // A single predecessor may be the version that a deployment has replaced.
   if (countFinishedRuns(workload, container, workload.now - LONG_RUN) > 1) return 'job';
   return hasPassedCheck(container) ? 'service' : 'new';
@@ -77,39 +79,44 @@ export const hasEndedLikeItsKind = (workload: Workload, container: SeenContainer
   container.exit.at - container.startedAt < LONG_RUN &&
   countFinishedRuns(workload, container, workload.now - LONG_RUN) > 2;
 
-const serviceNamesOf = ({ name, aliases }: Pick<ListedContainer, 'name' | 'aliases'>): readonly string[] =>
-  [familyOf(name), ...aliases].filter(Boolean);
+const servicesOn = memoize((workload: Workload) => ({
+  running: indexByService(runningContainers(workload)),
+  finished: indexByService(listFinished(workload).filter(({ at }) => at > workload.now - LONG_RUN)),
+}));
 
-/** Returns the families and aliases of the containers that run on a host, and of those that are services beyond doubt. */
-const namesOn = memoize((workload: Workload) => {
-  const running = runningContainers(workload);
-  const established = running.filter(
-    ({ hasRestartPolicy, startedAt }) => hasRestartPolicy || workload.now - startedAt >= LONG_RUN,
-  );
-  return {
-    running: new Set(running.flatMap(serviceNamesOf)),
-    established: new Set(established.flatMap(serviceNamesOf)),
-  };
-});
+/** Whether a container is a service beyond doubt, which a passed check doesn't prove. */
+const isEstablished = ({ hasRestartPolicy, startedAt }: ContainerState, now: number): boolean =>
+  hasRestartPolicy || now - startedAt >= LONG_RUN;
 
-/** Whether a container is named or labelled like a service on another host. Jobs may be so, too, but their likes keep ending. */
-export function isReplica(container: ListedContainer, own: Workload, all: readonly Workload[]): boolean {
-  const { name, role, hasCheck } = container;
-  const family = familyOf(name);
-  // One of the two must be a service beyond doubt, which a passed check doesn't prove. The other may just have been deployed.
-  const kind = role === 'service' && !hasCheck ? 'running' : 'established';
-  const isServedOn = (other: Workload) =>
-    serviceNamesOf(container).some((one) => namesOn(other)[kind].has(one));
-  if (!all.some((other) => other !== own && isServedOn(other))) return false;
-  const ended = [
-    ...own.exits.values(),
-    ...(own.containers ?? []).filter(({ status }) => status === 'exited'),
-  ];
-  const likes = new Set(
-    ended.flatMap((one) => (one.name !== name && familyOf(one.name) === family ? one.name : [])),
+/** Whether its likes keep finishing on a host. A single one may be the version that a deployment has replaced. */
+const isSeriesOn = (workload: Workload, container: ListedContainer): boolean =>
+  servicesOn(workload).finished(container).length > 1;
+
+/** Returns a container with what the same service on other hosts says about it. */
+export function amongPeers(one: ListedContainer, own: Workload, all: readonly Workload[]): ListedContainer {
+  const hasTwin = (counts: (twin: SeenContainer, host: Workload) => boolean) =>
+    all.some(
+      (host) =>
+        host !== own &&
+        servicesOn(host)
+          .running(one)
+          .some((twin) => counts(twin, host)),
+    );
+  const isLasting = one.role === 'service' && !one.hasCheck;
+  const isReplica = hasTwin(
+    (twin, host) =>
+      isLasting || isEstablished(twin, host.now) || (twin.name === one.name && !isRunByJob(twin, host)),
   );
-  // A single one may be the version that a deployment has replaced.
-  return role === 'service' || likes.size <= 1;
+  if (isReplica && (one.role === 'service' || !isSeriesOn(own, one)))
+    return { ...one, role: 'service', isReplica: true };
+  return hasTwin((twin, host) => !isRunByJob(twin, host)) && !all.some((host) => isSeriesOn(host, one))
+    ? { ...one, hasYoungTwin: true }
+    : one;
+}
+
+function isRunByJob(container: SeenContainer, workload: Workload): boolean {
+  const owner = ownerOf(workload, container);
+  return owner !== undefined && (isBatchJob(owner) || roleOfUnit(owner, workload.now) === 'job');
 }
 
 export function roleOfUnit(unit: RelatedUnit, now: number): Role {
@@ -146,7 +153,7 @@ export const listStartingReplicas = (
   (workload.containers ?? [])
     .filter(({ createdAt }) => createdAt !== undefined && workload.now - createdAt < LONG_RUN)
     .map((container) => listContainer(workload, container))
-    .filter((one) => isReplica(one, workload, all));
+    .filter((one) => amongPeers(one, workload, all).isReplica);
 
 function listUnit(unit: RelatedUnit, now: number): Application | readonly [] {
   const isBroken = unitFault(unit, now) !== null;

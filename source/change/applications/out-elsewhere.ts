@@ -7,11 +7,19 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import type { NamedOnHost } from '../decisions.ts';
 import { hooksOn } from '../hooks/state.ts';
 import { type Application, isContainer, type ListedContainer, type Role, savedBaseline } from './baseline.ts';
-import { compareOn, judgeNow, START_TIME } from './compare.ts';
+import { compareOn, judgeNow, ORDERLY_EXITS, START_TIME } from './compare.ts';
 import { type Absence, isAbsence, unitFault, type Verdict } from './health.ts';
 import { LONG_RUN, listApplications, roleOfUnit } from './list.ts';
 import { findMissing } from './missing.ts';
-import { isRunning, nameStem, ownerOf, type SeenContainer, type Workload, workloadOn } from './workload.ts';
+import { isSameService } from './same-service.ts';
+import {
+  isRunning,
+  ownerOf,
+  runningContainers,
+  type SeenContainer,
+  type Workload,
+  workloadOn,
+} from './workload.ts';
 
 // Chooses what matters to a stop on the hosts that keep running. Each of these is out unless `compare.ts` finds it well.
 
@@ -24,13 +32,12 @@ export type OutApplication = NamedOnHost & {
   readonly verdict: Absence;
   /** Set if it has only just begun to start or stop, so that time may mend it. */
   readonly isPassing: boolean;
+  /** Set for a stopped container, which may be left over. */
+  readonly isStopped?: boolean;
   readonly tie?: Tie;
 };
 
 type Suspect = Pick<SeenContainer, 'name'> & Partial<SeenContainer>;
-
-const sharesName = (a: Suspect, b: Suspect): boolean =>
-  nameStem(a.name) === nameStem(b.name) || Boolean(a.aliases?.some((alias) => b.aliases?.includes(alias)));
 
 /** What runs on a host that is to stop, with the addresses that it is connected to. */
 export type AtStake = Suspect &
@@ -69,7 +76,7 @@ function findTie(suspect: Suspect, atStake: readonly AtStake[]): Tie | undefined
   const addresses = suspect.link?.addresses.map((cidr) => cidr.replace(/\/.*/, '')) ?? [];
   const tests: Record<Tie['by'], (other: AtStake) => boolean> = {
     connection: ({ remotes }) => addresses.some((address) => remotes.includes(address)),
-    name: (other) => sharesName(suspect, other),
+    name: (other) => isSameService(suspect, other),
     image: (other) => sharesImage(suspect, other),
   };
   return TIES.flatMap((by) => {
@@ -78,41 +85,39 @@ function findTie(suspect: Suspect, atStake: readonly AtStake[]): Tie | undefined
   })[0];
 }
 
-/** Most containers that are down are litter. One counts if it was meant to run, and has a likely replica at stake. */
+/** Whether a stopped container was a short job: it has ended like one, and isn't named like a service at stake. */
+function wasJob(down: SeenContainer, other: AtStake): boolean {
+  const { name, status, hasRestartPolicy, exit, startedAt } = down;
+  const wasShort = status === 'exited' && !hasRestartPolicy && exit.at - startedAt < LONG_RUN;
+  if (!wasShort || name === other.name || (other.role === 'service' && isSameService(down, other)))
+    return false;
+  return other.role === 'job' ? ORDERLY_EXITS.includes(exit.code) : exit.code === 0;
+}
+
+/** A stopped container counts if it shares its service or its image with one at stake, until another has taken its place. */
 function isMissed(down: SeenContainer, workload: Workload, atStake: readonly AtStake[]): boolean {
-  const { hasRestartPolicy, image, aliases, exit, startedAt, status } = down;
-  const namesakes = workload.containers?.filter((one) => one !== down && sharesName(down, one)) ?? [];
-  const running = namesakes.filter(isRunning);
+  const later = runningContainers(workload).filter(({ startedAt }) => startedAt > down.startedAt);
+  // A sibling of the same version may have run beside it all along.
   const isSuccessor = (one: SeenContainer) =>
-    one.startedAt > startedAt &&
-    (one.image !== image || one.aliases.some((alias) => aliases.includes(alias)));
-  if (hasRestartPolicy) return !running.some(isSuccessor) && findTie(down, atStake) !== undefined;
-  // A job leaves many of its kind.
-  const hasFinished = status === 'exited' && exit.code === 0;
-  const isJob = hasFinished && namesakes.some((one) => one.image === image);
-  const ranLong = exit.at - startedAt >= LONG_RUN;
-  // A replica that was just deployed is too young to prove that it is a service.
-  const isService = ({ role }: AtStake) => ranLong || role === 'service' || (role === 'new' && !hasFinished);
-  // Another version that has been down for long is more likely what an old rollout has left.
-  const mayBeRollout = status === 'created' || workload.now - exit.at < LONG_RUN;
+    isSameService(down, one) &&
+    (one.image !== down.image || one.aliases.some((alias) => down.aliases.includes(alias)));
   const isTwin = (other: AtStake) =>
-    isService(other) &&
-    sharesName(down, other) &&
-    (other.image === image || (mayBeRollout && sharesImage(down, other)));
-  return !isJob && running.length === 0 && atStake.some(isTwin);
+    isSameService(down, other) ||
+    (sharesImage(down, other) && !later.some((one) => isSameService(one, other)));
+  return !later.some(isSuccessor) && atStake.some((other) => !wasJob(down, other) && isTwin(other));
 }
 
 /** A unit whose `docker run` still pulls its image is active, but lacks the container that its replica keeps. */
 const lacksContainer = (one: RelatedUnit, { containers }: Workload, atStake: readonly AtStake[]): boolean =>
   one.runsContainers &&
-  atStake.some(({ unit, role }) => unit && role === 'service' && sharesName(one, { name: unit })) &&
+  atStake.some(({ unit, role }) => unit && role === 'service' && isSameService(one, { name: unit })) &&
   containers?.some((container) => container.unit === one.name && isRunning(container)) === false;
 
 /** A stopped unit is missed only if one of a similar name is at stake. */
 const isAtRest = (unit: RelatedUnit, atStake: readonly AtStake[]): boolean =>
   unit.active === 'inactive' &&
   !unit.isQueued &&
-  !(unit.load === 'loaded' && atStake.some((other) => sharesName(unit, other)));
+  !(unit.load === 'loaded' && atStake.some((other) => isSameService(unit, other)));
 
 /** `since` is when it took on its present state. */
 type Judged = Suspect & { readonly verdict: Verdict; readonly since: number };
@@ -134,14 +139,17 @@ function judgeUnits(workload: Workload, atStake: readonly AtStake[]): readonly J
 
 /** Returns how a likely replica at stake is attached to weave. The same image alone says too little about the network. */
 const attachmentOfTwin = (one: SeenContainer, atStake: readonly AtStake[]) =>
-  atStake.find((other) => other.attachment && sharesName(one, other) && sharesImage(one, other))?.attachment;
+  atStake.find((other) => other.attachment && isSameService(one, other) && sharesImage(one, other))
+    ?.attachment;
 
 function judgeContainers(workload: Workload, atStake: readonly AtStake[]): readonly Judged[] {
   const listed = new Map(listApplications(workload).map((one) => [one.name, one]));
   const isDetached = (one: SeenContainer) => !one.link && attachmentOfTwin(one, atStake) !== undefined;
+  const matters = (one: SeenContainer, role: Role | undefined) =>
+    role === undefined ? isMissed(one, workload, atStake) : role !== 'job' || !isRunning(one);
   return (workload.containers ?? []).flatMap((one) => {
     const role = listed.get(one.name)?.role;
-    if (role === 'job' || (role === undefined && !isMissed(one, workload, atStake))) return [];
+    if (!matters(one, role)) return [];
     const verdict = judgeNow(workload, one, attachmentOfTwin(one, atStake));
     if (role === undefined)
       return { ...one, verdict, since: ownerOf(workload, one)?.changedAt ?? one.createdAt ?? 0 };
@@ -163,7 +171,7 @@ export function findOut(
     const { name, verdict, since } = one;
     if (!isAbsence(verdict) || verdict.state === 'unknown') return [];
     const isPassing = verdict.state !== 'failed' && workload.now - since < START_TIME;
-    return { host, name, verdict, isPassing, tie: findTie(one, atStake) };
+    return { host, name, verdict, isPassing, isStopped: one.status === 'exited', tie: findTie(one, atStake) };
   });
 }
 

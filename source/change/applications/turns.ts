@@ -25,6 +25,7 @@ import { forgetRecovered } from './guard.ts';
 import { isAbsence } from './health.ts';
 import { isListOnHost } from './host-lists.ts';
 import { listApplications, listStartingReplicas } from './list.ts';
+import { findMissing } from './missing.ts';
 import { owedUnits, type StoppingChange } from './stopped-units.ts';
 import { WHOLE_LIST } from './wait.ts';
 import { workloadOn } from './workload.ts';
@@ -136,11 +137,11 @@ export function settleBaseline(context: CheckContext, id: HostAddress): SavedSta
   };
 }
 
-/** Returns the failed containers that no later reading shows as such, since they are gone or only off the network. */
-const findTraceless = (context: CheckContext, id: HostAddress): readonly Application[] =>
-  compareOn(context, id).flatMap(({ application, current, verdict: { state } }) => {
-    const isGone = state === 'failed' && !current && isContainer(application) && application.unit === null;
-    return isGone || state === 'lost' ? { ...application, role: 'service' } : [];
+/** Returns the containers that have failed since the pre-check. A later reading may have no trace of them. */
+const findFailedEarly = (context: CheckContext, id: HostAddress): readonly Application[] =>
+  findMissing(context, id).flatMap(({ application, response, verdict: { state } }) => {
+    const hasFailed = response === 'warn' && isContainer(application) && application.unit === null;
+    return hasFailed || state === 'lost' ? { ...application, role: 'service' } : [];
   });
 
 const listOwedUnits = (
@@ -176,7 +177,7 @@ export function captureBaseline(
   const isOwn = stop !== 'elsewhere';
   const settled = settleBaseline(context, id);
   const earlier = savedBaseline({ ...context.saved, ...settled }, id);
-  const unasked = hasAsked ? [] : findTraceless(context, id);
+  const unasked = hasAsked ? [] : findFailedEarly(context, id);
   const applications = [unasked, earlier?.applications ?? [], listAtStop(context, id, stop)].reduce(
     mergeApplications,
     isOwn ? listOwedUnits(context, id, change) : [],

@@ -14,10 +14,11 @@ import {
 } from '../checks/result.ts';
 import { isWaived, saveDecision } from '../decisions.ts';
 import type { SavedState } from '../saved-state.ts';
-import { expectedUnits, isContainer, savedBaseline } from './baseline.ts';
+import { expectedUnits, savedBaseline } from './baseline.ts';
 import { containerFault } from './health.ts';
 import { explain, findMissing, type Missing } from './missing.ts';
-import { nameStem, runningContainers, workloadOn } from './workload.ts';
+import { isSameService } from './same-service.ts';
+import { runningContainers, workloadOn } from './workload.ts';
 
 // The two checks that act on the comparison: one waits for what may come back, and one asks about what won't.
 
@@ -101,16 +102,11 @@ function deletionIssue(
 ) {
   if (deleted.length === 0) return null;
   const gone = deleted.map(({ application }) => application);
-  const names = new Set(
-    gone.flatMap((one) => [nameStem(one.name), ...(isContainer(one) ? one.aliases : [])]),
-  );
   const isVersion = (name: string) => gone.some((one) => name.replace(/[-_.][^-_.]+$/, '') === one.name);
   const serving = hosts.flatMap((host) => {
     const workload = workloadOn(context, host);
     return runningContainers(workload)
-      .filter(
-        (one) => [nameStem(one.name), ...one.aliases].some((name) => names.has(name)) || isVersion(one.name),
-      )
+      .filter((one) => gone.some((other) => isSameService(one, other)) || isVersion(one.name))
       .filter((one) => containerFault(one, workload.now) === null)
       .map(
         ({ name, health }) =>

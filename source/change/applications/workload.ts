@@ -76,7 +76,3 @@ export const runningContainers = ({ containers = [] }: Workload): readonly SeenC
 
 export const ownerOf = ({ units }: Workload, { unit }: Pick<ContainerState, 'unit'>) =>
   unit === null ? undefined : units?.get(unit);
-
-/** Returns a name without the numbers and ids that tell replicas, versions or runs apart. */
-export const nameStem = (name: string): string =>
-  name.replace(/[\da-f]{8,}|(?:(?<=[-_])v)?\d+/g, '').replace(/[-_]+(?=[-_.]|$)/g, '');

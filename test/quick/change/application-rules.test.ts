@@ -165,6 +165,36 @@ describe('after the start', () => {
       db({ status: 'exited 1', ended: 3 }),
       /exit code 1.*docker start db\s*$/s,
     ],
+    [
+      'a young one with --rm that has crashed',
+      db({ ...young, policy: 'rm' }),
+      [weave(), exitEvent('db', 1, 3)],
+      /no longer exists/,
+    ],
+    [
+      'one that was killed',
+      db({ ...young, policy: 'rm' }),
+      [weave(), exitEvent('db', 137, 3)],
+      /no longer exists/,
+    ],
+    [
+      'one that has crashed among finished jobs of its kind',
+      [...db(young), ...finished('db')],
+      [...db({ status: 'exited 1', ended: 3 }), ...finished('db')],
+      /exit code 1/,
+    ],
+    [
+      'a young unit that has not run since the stop',
+      shop(since(-30)),
+      [...shop(until(1)), STARTED],
+      /is not running/,
+    ],
+    [
+      'a young unit that has ended with an error',
+      shop(since(-30)),
+      [...shop(until(30), 'ExecMainStatus=1'), STARTED],
+      /is not running/,
+    ],
     ['one that Docker keeps restarting', db(), db({ status: 'restarting 1', restarts: 4 }), /keeps failing/],
   ])('the change waits for %s', (_, before, after, text) => {
     expect(afterStart(before, after).text).toMatch(new RegExp(`^block: .*${text.source}`, 's'));
@@ -191,11 +221,7 @@ describe('after the start', () => {
     ['a young unit that has finished its work', shop(since(-30)), [...shop(until(30)), STARTED]],
     ['a unit that its socket starts again', shop('TriggeredBy=shop.socket'), shop(until(30))],
     ['a young container that has finished its work', db(young), db({ status: 'exited 0', ended: 3 })],
-    [
-      'a short job with --rm, even if it has failed',
-      db({ ...young, policy: 'rm' }),
-      [weave(), exitEvent('db', 1, 3)],
-    ],
+    ['a short job with --rm', db({ ...young, policy: 'rm' }), [weave(), exitEvent('db', 0, 3)]],
     ['one whose end Docker has forgotten', db({ ...young, policy: 'rm' }), [weave()]],
     ['one with a check that it never passed', db({ ...young, policy: 'rm', health: 'starting' }), [weave()]],
     [
@@ -215,6 +241,8 @@ describe('after the start', () => {
   const named = (name: string) => container(name, { dnsNames: ['api.weave.local'] });
   const elsewhere = { on: 'h4' };
   const twin = [weave(), state('db1')];
+  const youngTwin = (name: string) => [weave(), state(name, { ...young, policy: 'rm' })];
+  const beside = (lines: Lines): Turn => ({ onH1: [lines, lines] });
   const offWeave: Turn = { links: [[], []] };
 
   it.each<[string, Lines, Lines, Turn, string]>([
@@ -246,8 +274,50 @@ describe('after the start', () => {
       { ...offWeave, onH1: [twin, twin] },
       'block: The container db on h2 is not running (exit code 1). Run on h2: docker start db',
     ],
+    ...['redis_master', 'etcd_node1'].map((name): [string, Lines, Lines, Turn, string] => [
+      `also if ${name} looks like a name that Docker has made up`,
+      [weave(), state(name)],
+      [weave(), state(name, { status: 'exited 1' })],
+      { ...offWeave, ...beside([weave(), state(name.replace('1', '2'))]) },
+      `block: The container ${name} on h2 is not running (exit code 1). Run on h2: docker start ${name}`,
+    ]),
     [
-      'such a replica is no job, even if it is young and has --rm',
+      'a young replica among young ones is lost if it ends with its weave',
+      youngTwin('db'),
+      [weave(), exitEvent('db', 0, 3)],
+      beside(youngTwin('db1')),
+      'block: The container db on h2 no longer exists.',
+    ],
+    [
+      'or crashes on another host',
+      youngTwin('db'),
+      [weave(), exitEvent('db', 1, 3)],
+      { ...elsewhere, ...beside(youngTwin('db1')) },
+      'block: The container db on h4 no longer exists.',
+    ],
+    [
+      'or is gone after a reboot',
+      youngTwin('db'),
+      [weave()],
+      { change: maintenanceOf(five, 'h2'), ...beside(youngTwin('db1')) },
+      'warn: 1 container on h2 did not come back. db no longer exists.',
+    ],
+    [
+      'but it may finish later',
+      youngTwin('db'),
+      [weave(), exitEvent('db', 0, 40)],
+      beside(youngTwin('db1')),
+      '',
+    ],
+    [
+      'unless the other has the very same name',
+      youngTwin('db'),
+      [weave(), exitEvent('db', 0, 40)],
+      beside(youngTwin('db')),
+      'block: The container db on h2 no longer exists.',
+    ],
+    [
+      'a replica is no job, even if it is young and has --rm',
       db({ ...young, policy: 'rm' }),
       [weave()],
       { onH1: [twin, twin] },

@@ -30,6 +30,7 @@ const onH2 = contextAt(0, [...shop(), member('store2')]);
 const withH1 = (lines: Lines, others = onH2) => contextAt(5, [weave(), ...lines], 'h1', {}, others);
 const inPlan = (context: CheckContext, change = restart) => objections(change, 'preflight', context, {});
 const STOP = { status: 'exited 0' };
+const CRASH = { status: 'exited 1', policy: 'no' };
 const HANGING = 'ActiveState=activating;SubState=start-pre';
 const JUST_BEGUN = `${HANGING};InactiveExitTimestamp=${stampAt(-10)}`;
 const sick = member('store1', { health: 'unhealthy' });
@@ -55,6 +56,41 @@ describe('the plan of a stop on h2', () => {
       'one with neither',
       [member('store1', { ...STOP, policy: 'no', health: 'none' })],
       'store1 on h1 is not running (exit code 0).',
+    ],
+    [
+      'a newer version that has crashed an hour ago',
+      [member('store1', { ...CRASH, image: 'etcd:new' })],
+      'store1 on h1 is not running (exit code 1).',
+    ],
+    [
+      'one that has crashed under another name',
+      [member('standby', CRASH)],
+      'standby on h1 is not running (exit code 1). It has the same image as store2 on h2.',
+    ],
+    [
+      'one of the same image that has ended with 0',
+      [member('standby', { ...STOP, policy: 'no', ended: -600 })],
+      'standby on h1 is not running (exit code 0).',
+    ],
+    [
+      'one of the same name and another image',
+      [member('store1', { ...CRASH, image: 'fork' })],
+      'store1 on h1 is not running (exit code 1).',
+    ],
+    [
+      'one that has ended with 0 beside an older one',
+      ['store1', 'store0'].map((name) => member(name, { ...STOP, policy: 'no' })),
+      'store1 on h1 is not running (exit code 0).',
+    ],
+    [
+      'one that has crashed beside a sibling',
+      [member('store1', CRASH), member('store3', { started: -600 })],
+      'store1 on h1 is not running (exit code 1).',
+    ],
+    [
+      'a young one with --rm that is paused',
+      [state('store1', { status: 'paused 0', policy: 'rm', started: -60 })],
+      'store1 on h1 is paused.',
     ],
     [
       'a failed unit that runs containers',
@@ -92,7 +128,11 @@ describe('the plan of a stop on h2', () => {
 
   it.each<[string, Lines]>([
     ['a stopped container of another image', [state('mail', { ...STOP, policy: 'always' })]],
-    ['a finished job of the same image', [member('backup', { ...STOP, policy: 'no' })]],
+    ['a short job of the same image', [member('backup', { ...STOP, policy: 'no' })]],
+    [
+      'a container of the same image, on a host that has started the service since',
+      [member('migrate', CRASH), member('store1', { started: -600 })],
+    ],
     [
       'an old version beside its successor',
       [member('store0', { ...STOP, image: 'etcd:old' }), member('store1', { started: -600 })],
@@ -101,6 +141,17 @@ describe('the plan of a stop on h2', () => {
     ['a unit that reloads', shop('ActiveState=reloading')],
     ['a failed unit that has nothing to do with containers', [unit('logrotate.service', FAILED)]],
   ])("doesn't warn of %s", (_, lines) => expect(inPlan(withH1(lines))).toBe(''));
+
+  it.each<[string, string, State, State, boolean]>([
+    ['a job that has finished', 'run1', { policy: 'no' }, STOP, false],
+    ['a job that a reboot has ended', 'run1', { policy: 'rm' }, { status: 'exited 143' }, false],
+    ['one that has crashed', 'run1', { policy: 'rm' }, CRASH, true],
+    ['one that had run for long', 'run1', { policy: 'rm' }, { ...STOP, ended: -9 }, true],
+    ['one of the very same name', 'run2', { policy: 'no' }, STOP, true],
+  ])('with a young container at stake, judges %s', (_, name, young, down, warns) => {
+    const others = contextAt(0, [weave(), state('run2', { ...young, started: -20 })]);
+    expect(inPlan(withH1([state(name, down)], others)).endsWith('docker rm ends this question.')).toBe(warns);
+  });
 
   it.each<[string, typeof restart, CheckContext, boolean]>([
     ['a removal', changeOf('remove-peer', five, 'h2'), onH2, true],
