@@ -77,5 +77,7 @@ export const startExecSession = (
     // ssh2 throws if the connection was closed.
   }).catch(() => 'closed' as const);
   const text = (stream: keyof typeof output) => () => Buffer.concat(output[stream]).toString('utf8');
-  return { exit: () => exit, ended, stdout: text('stdout'), stderr: text('stderr'), kill };
+  // A NUL on standard error is only the sign of life of lock/fence.sh.
+  const stderr = () => text('stderr')().replaceAll('\0', '');
+  return { exit: () => exit, ended, stdout: text('stdout'), stderr, kill };
 };

@@ -119,6 +119,21 @@ describe.each([
     expect(run(job({ stop }))[0]).toMatchObject({ code: 0, stdout: 'alive\n' });
   });
 
+  it('gives signs of life while it is silent, so that sshd keeps its session', async () => {
+    const { job, start, folder, peer, write } = openHost();
+    write('lock.json', 'ours\n', 0o600);
+    const lease = start(leaseCommand(peer, { token: 't', leaseTimeout: 60_000 }));
+    await once(lease.stdout, 'data');
+    write('bin/sleep', '#!/bin/sh\nexec /bin/sleep 0.01\n', 0o755);
+    execFileSync('mkfifo', [`${folder}/go`]);
+    const child = start(fence(job({ stop: { script: 'cat go' } }), peer, { token: 't', prefix: 'ours' }));
+    child.stdin.end();
+    expect(String(await once(child.stderr, 'data'))).toMatch(/^\0+$/);
+    child.stdout.resume();
+    const [[code]] = await Promise.all([once(child, 'close'), writeFile(`${folder}/go`, '')]);
+    expect(code).toBe(0);
+  });
+
   it('outlives its connection and its lease, and keeps other consoles out until it ends', async () => {
     const { job, start, folder, peer, write } = openHost();
     write('lock.json', 'ours\n', 0o600);

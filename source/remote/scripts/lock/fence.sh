@@ -4,6 +4,7 @@
 # Arguments:  runtime folder, state folder; then name, text and arguments of the other script.
 # Input:      one line each: our token, the start of our record. The rest is for the other script.
 # Output:     that of the other script, or `weave-console-fence lease|record|busy|no-flock`.
+#             Standard error also gets a NUL every 10 s.
 # Exit codes: 73  the other script didn't run
 #             otherwise that of the other script
 
@@ -42,9 +43,20 @@ name=$1 script=$2
 shift 2
 # A broken SSH connection must not kill the command half-way.
 trap '' PIPE
-# A job may outlive this script, so it holds the flock itself.
-[ "$name" != restart-job ] || exec sh -c "$script" "$name" "$@"
-# Any other command doesn't inherit the flock: a daemon that it leaves behind doesn't count as the command.
-sh -c "$script" "$name" "$@" 8>&-
-# Without this line a shell may replace itself by the command, and drop the flock.
-exit $?
+# sshd may close a silent session (ChannelTimeout), and a drain or a start of the unit is silent for minutes.
+(
+  trap 'kill $! 2>/dev/null; exit' TERM
+  while sleep 10 2>/dev/null & wait $! && kill -0 $$ 2>/dev/null && printf '\0' >&2; do :; done
+) </dev/null >/dev/null 8>&- &
+ticker=$!
+if [ "$name" != restart-job ]; then
+  # The command doesn't inherit the flock: a daemon that it leaves behind doesn't count as the command.
+  sh -c "$script" "$name" "$@" 8>&-
+else
+  # A job may outlive the login, so it holds the flock itself.
+  trap '' HUP INT TERM
+  sh -c "$script" "$name" "$@"
+fi
+code=$?
+kill "$ticker" 2>/dev/null
+exit $code
