@@ -7,12 +7,12 @@ import { type Known, knownFact, knownIfParsed, UNREPORTED, unknownFact } from '.
 export type Disk = { readonly folder: string; readonly freeKib: number };
 
 /**
- * A file system that each new container needs, and that is full. With `user-space`, root can still write there, and with
- * `writes` it is read-only.
+ * A file system that each new container needs, and that is full. With `user-space`, root can still write there. With
+ * `writes` it is read-only, and with `reads` it has shut down after an error.
  */
 export type Shortage = { readonly of: (typeof RESOURCES)[number]; readonly folder: string };
 
-const RESOURCES = ['space', 'inodes', 'user-space', 'writes'] as const;
+const RESOURCES = ['space', 'inodes', 'user-space', 'writes', 'reads'] as const;
 
 function readFullestDisk(fields: ProbeFields): Known<Disk | null> {
   if (fields.why('disk')) return unknownFact('df failed');

@@ -8,8 +8,13 @@ import { fatalObstacle, type Obstacle, type ObstacleResult, possibleObstacle } f
 
 // Every command of the weave script is a container. So a host on which none can start can't start, stop or reset weave.
 
-/** A read-only disk comes first, since nothing can be deleted from it. */
+/** A failed or read-only disk comes first, since nothing can be deleted from it. */
 const DISK_FAULTS = [
+  {
+    of: 'reads',
+    state: 'has failed: reading a file gives an input/output error',
+    remedy: msg`${shellRef('journalctl -k -p err')} shows the cause. Stop Docker, repair the file system and mount it again, or reboot the host.`,
+  },
   {
     of: 'writes',
     state: 'is read-only',
@@ -23,7 +28,7 @@ const foldersShortOf = (facts: HostFacts, resource: Shortage['of']): readonly st
   ...new Set(knownValue(facts.shortages)?.flatMap(({ of, folder }) => (of === resource ? folder : []))),
 ];
 
-/** Returns an obstacle if a file system that each new container needs is full or read-only. */
+/** Returns an obstacle if a file system that each new container needs is full, read-only or has failed. */
 export function roomObstacle(facts: HostFacts): Obstacle | null {
   const fault = DISK_FAULTS.find(({ of }) => foldersShortOf(facts, of).length > 0);
   if (fault === undefined) return null;

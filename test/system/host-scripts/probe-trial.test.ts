@@ -127,6 +127,7 @@ it.each<[string, readonly string[], readonly string[], boolean]>([
     ['/data disk/docker'],
     true,
   ],
+  ['an ext4 that says it has shut down', ['{}/data\\040disk ext4 rw,shutdown'], ['/data disk/docker'], true],
   ["containerd's disk", ['/ ext4 rw', '{}/var xfs ro'], ['/var/lib/containerd'], true],
   [
     'the disk of the layers',
@@ -157,6 +158,24 @@ it.each<[string, readonly string[], readonly string[], boolean]>([
   );
   expect(knownValue(shortages)).toEqual(expected.map((path) => ({ of: 'writes', folder: folder + path })));
   expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(asksDocker);
+});
+
+it.each([
+  ["Docker's files, as on ext4", '*/docker/volumes/metadata.db*', 'Input/output error', ['/var/lib/docker']],
+  ["Docker's files, by the words of musl", '*/docker/volumes/*', 'I/O error', ['/var/lib/docker']],
+  ["containerd's whole folder, as on XFS", '*/containerd*', 'Input/output error', ['/var/lib/containerd']],
+  ['nothing, if a file is only forbidden', '*', 'Permission denied', []],
+])('a poll sees that a disk which is still listed as writable refuses %s', (_, paths, error, expected) => {
+  const { shortages, folder } = probe(
+    {
+      stat: 'echo 9000 4096 9000 9000',
+      df: 'echo a 900000 1 900000',
+      head: `case "$*" in '-c 1 -- '${paths}) echo 'head: a: ${error}' >&2; exit 1 ;; esac`,
+      docker: docker("info) echo '{}/var/lib/docker' ;; ps) echo a ;;"),
+    },
+    {},
+  );
+  expect(knownValue(shortages)).toEqual(expected.map((path) => ({ of: 'reads', folder: folder + path })));
 });
 
 it.each([

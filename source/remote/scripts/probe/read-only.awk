@@ -8,8 +8,8 @@
 {
   point = $2
   gsub(/\\040/, " ", point)
-  # A later mount hides an earlier one. After an error, a recent ext4 stays `rw`, and adds `emergency_ro`.
-  is_read_only[point] = ("," $4 ",") ~ /,(ro|emergency_ro),/
+  # A later mount hides an earlier one. After an error, a recent ext4 stays `rw`, and adds `emergency_ro` or `shutdown`.
+  is_read_only[point] = ("," $4 ",") ~ /,(ro|emergency_ro|shutdown),/
   holds_no_data[point] = $3 ~ /^(squashfs|erofs|iso9660|nfs4?|cifs|fuse\..*)$/ || $1 == "composefs" ||
     substr(point, length(root) + 1) ~ /^\/(usr$|(boot|dev|efi|etc|nix|proc|snap|sys|sysroot|usr\/lib|run\/(credentials|host|systemd))(\/|$))/
 }

@@ -29,6 +29,15 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
+# has_read_error PATH...: whether one lies on a file system that has shut down after an error. XFS and some versions of
+# ext4 then stay `rw` in the list of mounts, and answer `stat -f`, but open no file.
+has_read_error() {
+  case $($sudo $timeout head -c 1 -- "$@" 2>&1 >/dev/null) in *'Input/output error'* | *'I/O error'*) ;; *) return 1 ;; esac
+}
+
+# Files that Docker and containerd always have in their folders.
+docker_file=volumes/metadata.db containerd_file=io.containerd.metadata.v1.bolt/meta.db
+
 # Sets $data_root and $containerd_root to the folders of Docker and of containerd. The second is empty if there is none.
 find_docker_folders() {
   info=$(ask_docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
@@ -38,8 +47,8 @@ find_docker_folders() {
   containerd_root=$($sudo sed -n -E "/^ *\[/q; s/^ *root *= *[\"']([^\"']+).*/\1/p" "$root/etc/containerd/config.toml")
   containerd_root=$root${containerd_root:-/var/lib/containerd}
   path_exists "$containerd_root"
-  # 1 means that the folder is certainly missing.
-  if [ $? = 1 ]; then containerd_root=; fi
+  # 1 means that the folder is certainly missing, unless its disk has failed.
+  if [ $? = 1 ] && ! has_read_error "$containerd_root"; then containerd_root=; fi
 }
 
 is_on_ext() { [ "$($sudo $timeout stat -f -c %t "$1")" = ef53 ]; }
@@ -67,13 +76,15 @@ least_docker_kib=16384 least_run_kib=512 least_inodes=64
 # What ext4 counts as free, but keeps even from root.
 unusable_kib=16384
 
-# Whether /run or a disk of Docker may be full. `docker info` is too slow for every poll, so this looks at the usual
-# places, and at the root and the volume of weave's container.
+# Whether /run or a disk of Docker may be full or have failed. `docker info` is too slow for every poll, so this looks at
+# the usual places, and at the root and the volume of weave's container.
 may_be_short() {
   pid=${state#*'"Pid":'}
   pid=${pid%%[!0-9]*}
   # Asking for its free space would mount a disk that a stopped Docker doesn't use.
   if [ -z "$state$listed" ]; then set --; else set -- "$root/var/lib/docker"; fi
+  [ $# = 0 ] || ! has_read_error "$1/$docker_file" "$root/var/lib/containerd/$containerd_file" \
+    "$root/proc/$pid/root/weavedb/weave-netdata.db" || return 0
   # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
   set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$@" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
   # If stat fails, df must tell.
@@ -97,13 +108,16 @@ emit_read_only() {
   FOLDER=$1 RESOLVED=$resolved awk "$read_only_awk" "$root/proc/mounts"
 }
 
+# emit_failed FOLDER FILE: prints the folder if the file in it shows that its disk has failed.
+emit_failed() { if [ -n "$1" ] && has_read_error "$1" "$1/$2"; then emit short-of "reads $1"; fi; }
+
 # emit_docker_disk FOLDER: like emit_disk. For a start, it also prints the free space.
 emit_docker_disk() {
   emit_disk "$1" $least_docker_kib
   if [ -n "$will_start" ]; then emit disk "$free_kib $1"; fi
 }
 
-# Prints which of the file systems that a new container needs are full or read-only.
+# Prints which of the file systems that a new container needs are full, read-only or have failed.
 emit_shortages() {
   may_be_read_only=
   if has_read_only_mount; then may_be_read_only=yes; fi
@@ -114,8 +128,10 @@ emit_shortages() {
   find_docker_folders
   emit_docker_disk "$data_root"
   emit_read_only "$data_root"
+  emit_failed "$data_root" $docker_file
   # containerd notes each container in its folder. With its image store, the images and their layers are there, too.
   emit_read_only "$containerd_root"
+  emit_failed "$containerd_root" $containerd_file
   if [ -n "$containerd_root" ] && contains "$info" io.containerd.snapshotter; then emit_docker_disk "$containerd_root"; fi
 }
 
