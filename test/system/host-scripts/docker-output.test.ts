@@ -87,13 +87,21 @@ describe('a pull', () => {
 
   it.each([
     ['never answers', '', 45],
+    ['never answers, after a minute for each of 3 mirrors', '', 225, 3],
     ['stops in the middle', 'echo 2.9.0: Pulling from site/weave', 300],
-  ])('is ended if the registry %s', async (_, output, seconds) => {
-    const stubs = { ...quickClock, pidof: 'echo 0', docker: `${output}\nexec tail -f /dev/null` };
+  ])('is ended if the registry %s', async (_, output, seconds, mirrors = 0) => {
+    const docker = `[ $1 = pull ] || exec echo ${mirrors}\n${output}\nexec tail -f /dev/null`;
+    const stubs = { ...quickClock, pidof: 'echo 0', docker };
     expect(await pull(stubs)).toMatchObject({
       status: EXIT_HOST_UNCHANGED,
       screen: `The registry sent nothing for ${seconds} seconds.`,
     });
+  });
+
+  it('counts as done if it succeeds just as it is ended', async () => {
+    const docker = `[ $1 = pull ] || exit; trap 'exit 0' TERM; : >{}/began; while :; do /bin/sleep 0.1; done`;
+    const sleep = 'until [ -e {}/began ]; do /bin/sleep 0.1; done';
+    expect((await pull({ sleep, pidof: 'echo 0', docker })).status).toBe(0);
   });
 
   it.each(['tmp/GetImageBlob1', 'ingest/a1/data'])('goes on while %s grows', needs('Linux'), async (file) => {
@@ -107,7 +115,7 @@ describe('a pull', () => {
       ...quickClock,
       pidof: `[ $1 = dockerd ] && echo ${process.pid}`,
       stat: `echo >>{}/looks; [ $(($(wc -l <{}/looks) % 30)) != 0 ] || echo >>${layer}; wc -c <${layer}`,
-      docker: `echo a1: Pulling fs layer; until [ $(wc -c <${layer}) -ge 4 ]; do /bin/sleep 0.1; done`,
+      docker: `[ $1 = pull ] || exit; echo a1: Pulling fs layer; until [ $(wc -c <${layer}) -ge 4 ]; do /bin/sleep 0.1; done`,
     });
     expect(status).toBe(0);
     expect(progress).toContainEqual(expect.objectContaining({ layers: 1, bytes: 3 }));

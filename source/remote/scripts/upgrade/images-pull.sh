@@ -50,8 +50,9 @@ run_pull() {
 
 # Follows the output of run_pull. Docker would wait for ever on a registry or proxy that accepts a request and says
 # nothing. So a pull is ended after 45 s without a first line, or after 300 s in which neither a line nor a byte came.
+# Docker is also silent for up to a minute for each mirror that drops packets, and may ask them again after a line.
 watch_pull() {
-  pid= errors= shown= complete=0 layers=0 bytes=0 idle=0 patience=45
+  pid= errors= shown= complete=0 layers=0 bytes=0 idle=0 has_spoken= patience=$((45 + 60 * mirrors))
   while :; do
     progress="= pulling $image $number $count $complete $layers $bytes"
     [ "$progress" = "$shown" ] || printf '%s\n' "$progress"
@@ -69,9 +70,10 @@ watch_pull() {
       measure_layers
       if [ "$bytes" = "$before" ]; then idle=$((idle + 3)); else idle=0; fi
       # A daemon that can't be watched may well be receiving a layer.
-      [ "$idle" -ge "$patience" ] && { [ "$patience" = 45 ] || [ -n "$daemons" ]; } || continue
-      kill "$pid"
-      cat >/dev/null
+      [ "$idle" -ge "$patience" ] && { [ -z "$has_spoken" ] || [ -n "$daemons" ]; } || continue
+      kill "$pid" 2>/dev/null
+      # The pull may have ended while its lines waited in the pipe.
+      case $nl$(cat)$nl in *"${nl}exit 0$nl"*) return 0 ;; esac
       refuse 1 pull-stalled "$patience" ;;
     *': Pulling fs layer') layers=$((layers + 1)) ;;
     *': Already exists') layers=$((layers + 1)) complete=$((complete + 1)) ;;
@@ -81,7 +83,7 @@ watch_pull() {
     '') continue ;;
     *) errors=$errors$(without_logins "$line")$nl; continue ;;
     esac
-    idle=0 patience=300
+    idle=0 has_spoken=yes patience=$((300 + 60 * mirrors))
   done
 }
 
@@ -89,6 +91,8 @@ count=$# number=0
 for image; do
   number=$((number + 1))
   may_call_docker || refuse 78 docker-asleep
+  mirrors=$(${timeout:+timeout 30} docker info --format '{{len .RegistryConfig.Mirrors}}' 2>/dev/null </dev/null)
+  case $mirrors in [0-9] | [1-9][0-9]) ;; *) mirrors=0 ;; esac
   daemons=$(pidof dockerd 2>/dev/null) && daemons="$daemons $(pidof containerd)"
   run_pull | watch_pull || exit 78
 done
