@@ -102,6 +102,12 @@ describe('what a start fetches', () => {
       { ...script('. {}/lib'), lib: 'wget -q example.com/weave\n' },
       ['start lib:1 wget'],
     ],
+    [
+      'a script that changes to a folder beside itself',
+      'ExecStart={}/run.sh',
+      script('cd "$(dirname "$0")/.."', 'cd `dirname $0`/..', '. {}', 'docker pull a'),
+      ['start run.sh:5 docker pull'],
+    ],
     ['a script that may fail', `ExecStartPre=-{}/run.sh\n${LAUNCH}`, script('docker pull a'), []],
     ['a script that calls itself', `ExecStartPre={}/run.sh\n${LAUNCH}`, script('{}/run.sh'), []],
     [

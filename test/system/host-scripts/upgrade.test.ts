@@ -204,6 +204,12 @@ it.each([
     'http_proxy=http://proxy:3128\nexport https_proxy=$http_proxy',
     'exit 6',
   ],
+  [
+    'a profile that also computes one, and has a command named proxy',
+    '.profile',
+    'export https_proxy=http://proxy:3128\nexport https_proxy=http://$HOST:3128\nproxy off',
+    'exit 6',
+  ],
   ["curl's own settings", '.curlrc', 'insecure\nproxy = "http://proxy:3128"', 'exit 6'],
   [
     'a profile, where a portal answers directly',
@@ -216,6 +222,8 @@ it.each([
     curl: `if [ "$https_proxy" = http://proxy:3128 ]; then echo '#!/bin/sh'; else ${direct}; fi`,
   });
   write(file, `${text}\n`);
+  // A proxy that is gone must not hide the others.
+  if (file !== '.curlrc') write('.curlrc', 'proxy = http://gone:3128\n');
   expect(send(previewDownload('URL'), `export HOME=${folder}; `)).toMatchObject({
     status: 0,
     stdout: 'weave-console-bytes 0\n#!/bin/sh\n',

@@ -87,6 +87,8 @@ function follow_line(text, place, may_fail, depth,  commands, n, at) {
   gsub(/["\047]/, "", text)
   gsub(/[ \t]+/, " ", text)
   if (text ~ /[|][|] ?(true|:|\/bin\/true|echo [^;]*) ?$/) may_fail = 1
+  # In `$(dirname $0)/lib.sh`, the slash continues a word, and begins no command.
+  gsub(/[)]\//, ")$/", text)
   n = split(text, commands, /[;&|()\140]/)
   for (at = 1; at <= n; at++) follow_command(commands[at], place, may_fail, depth)
 }
@@ -95,6 +97,8 @@ function follow_line(text, place, may_fail, depth,  commands, n, at) {
 function follow_script(path, may_fail, depth, is_sourced,  lines, n, at, text, first) {
   if (path !~ /^\/[A-Za-z0-9_.\/@+-]+$/ || path ~ /^\/(dev|proc)\// || depth > 3 || ++scripts > 200) return
   if (index(path, root) != 1) path = root path
+  # mawk exits if it reads a folder, and any awk waits for a pipe.
+  if (system("test -f \047" path "\047") != 0) return
   while (n < 2000 && (getline text < path) > 0) {
     lines[++n] = text
     if (text ~ /^SCRIPT_VERSION=/ || n == 1 && !is_sourced && text !~ /^#!.*sh/) {
