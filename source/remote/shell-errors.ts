@@ -5,6 +5,13 @@ export const cshProbe = { line: 'echo is-csh-$?shell.', answer: /is-csh-[01]\./ 
 export const isPasswordExpired = (stderr: string): boolean =>
   /^Password change required but no TTY/m.test(stderr);
 
+/** Returns the account that a cloud image names when it answers every command of another one with this sentence. */
+export const accountOfCloudImage = (stdout: string): string | undefined =>
+  /^Please log ?in as the (?:user \\?"([\w.-]{1,32})\\?"|([\w.-]{1,32}) user) rather than [^\n]*\s*$/
+    .exec(stdout)
+    ?.slice(1)
+    .find(Boolean);
+
 export const LIMITED_SUDO =
   'sudoers there allows this account only some commands, and a change runs sh as root: allow all commands, or log in as root';
 

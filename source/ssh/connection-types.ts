@@ -21,11 +21,22 @@ export type LoginResult =
       readonly fallbackReason?: string;
     };
 
+/** The client that got in: the system's `ssh` for this reason, or without one ssh2. */
+export type ProvenClient = { readonly fallbackReason: string | undefined };
+
+/** Runs a login with what other logins to the host have found out. `proven` is the client that got in last. */
+export type LoginMemory = (
+  peer: HostConfig,
+  attempt: (proven: ProvenClient | undefined) => Promise<LoginResult>,
+  isInteractive: boolean,
+) => Promise<LoginResult>;
+
 /** The dependencies and options of one login. */
 export type LoginParts = {
   readonly clock: Clock;
   readonly hostKeys: HostKeys;
   readonly keyring: ReturnType<typeof createKeyring>;
+  readonly memory: LoginMemory;
   readonly passwords: Passwords;
   /** The last jump host on the way. */
   readonly jump?: Connection;

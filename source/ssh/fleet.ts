@@ -2,10 +2,11 @@ import { createQueue, createQueues } from '../base/queue.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import type { ChangingShell, PeerLink, RetryOptions } from '../ports.ts';
 import { type ConnectionParts, createConnection } from './connection.ts';
-import type { Connection } from './connection-types.ts';
+import type { Connection, LoginMemory } from './connection-types.ts';
 import { createExec, type Exec } from './exec.ts';
 import { createHostKeys } from './login/host-keys.ts';
 import { createKeyring } from './login/login-keys.ts';
+import { createLoginMemory } from './login/login-memory.ts';
 import { createPasswords } from './login/passwords.ts';
 import { connectByRoutes, type HostAccess, type PeerVerifier } from './routed-host.ts';
 import { createChangingShell, createShell } from './shells.ts';
@@ -27,6 +28,8 @@ const msBetweenReadGroups = 8;
 export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
   /** Asks for sudo's password where nobody is asked about logins. */
   readonly sudoQuestions?: ConnectionParts['questions'];
+  /** What the logins of other fleets have found out. */
+  readonly memory?: LoginMemory;
   /** The socket of an SSH agent. */
   readonly agent?: string;
   /** Checks that one of a host's `routes` (other ways to log in) leads to it. Without this, routes are ignored. */
@@ -52,11 +55,20 @@ export interface Fleet {
 /** Creates the connections to the hosts of an inventory. They share passwords, keys and jump hosts. */
 export const createFleet = (
   inventory: Inventory,
-  { clock, agent, questions, sudoQuestions = questions, onSlow, verify }: FleetParts,
+  {
+    clock,
+    agent,
+    questions,
+    sudoQuestions = questions,
+    onSlow,
+    verify,
+    memory = createLoginMemory(),
+  }: FleetParts,
 ): Fleet => {
   const parts = {
     clock,
     onSlow,
+    memory,
     passwords: createPasswords(),
     hostKeys: createHostKeys(),
     keyring: createKeyring(agent),

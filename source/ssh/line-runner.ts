@@ -3,11 +3,11 @@ import type { Clock, Millis } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Command, Outcome } from '../remote/command.ts';
-import { isPasswordExpired } from '../remote/shell-errors.ts';
+import { accountOfCloudImage, isPasswordExpired } from '../remote/shell-errors.ts';
 import type { Connection } from './connection-types.ts';
 import { type ExecSession, type ExecSessionOptions, startExecSession } from './exec-session.ts';
 import type { SshClient } from './ssh-client.ts';
-import { createProblem, markAnswered, passwordExpiredProblem } from './ssh-problems.ts';
+import { createProblem, markAnswered, passwordExpiredProblem, wrongAccountProblem } from './ssh-problems.ts';
 import type { TimeLimits } from './time-limits.ts';
 
 /** How to feed, read and time out one command. */
@@ -150,6 +150,8 @@ export class LineRunner {
       this.#expiredPasswordOn = { connection, client };
       return { kind: 'unsent', why: passwordExpiredProblem(this.#peer) };
     }
+    const account = accountOfCloudImage(stdout);
+    if (account !== undefined) return { kind: 'unsent', why: wrongAccountProblem(this.#peer, account) };
     return { ...exit, stdout, stderr, took: this.#parts.clock.now() - request.began };
   }
 

@@ -305,3 +305,12 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   if (message === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
   return message.hostAnswered ? markAnswered(why) : why;
 };
+
+/** Returns the problem of a host that runs no command for this account, and names the `account` to use instead. */
+export const wrongAccountProblem = (peer: HostConfig, account: string): ConnectionProblem => ({
+  ...createProblem(
+    'no-shell',
+    `${formatDestination(peer)} runs no commands for ${peer.user}, and asks for a login as ${account}.`,
+  ),
+  help: `Set "user" to "${account}" in the config, or name the host as ${account}@HOST.`,
+});

@@ -9,6 +9,7 @@ import { createHostPoller } from '../../session/polling/host-poller.ts';
 import { pollOnce, verifyPeer } from '../../session/polling/poll-once.ts';
 import { createSharedAnswers, type SharedAnswers } from '../../session/polling/shared-answers.ts';
 import type { SessionParts } from '../../session/session.ts';
+import { createLoginMemory } from '../../ssh/login/login-memory.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { sudoQuestionsInTerminal } from '../console/ask-sudo.ts';
 
@@ -51,6 +52,9 @@ const newSalt = (): string => randomBytes(16).toString('hex');
 /** Creates the store by which the connections of one command spare the hosts a second probe. */
 export const newSharedAnswers = (): SharedAnswers => createSharedAnswers(systemClock, newSalt());
 
+/** All clusters of a command share it, since they may share a bastion. */
+const loginMemory = createLoginMemory();
+
 /** The hosts of a cluster, and what they have just answered to the same command. */
 export type AskedHosts = { readonly inventory: Inventory; readonly sharedAnswers?: SharedAnswers };
 
@@ -73,6 +77,7 @@ export const connect = async (
   const fleet = createFleet(inventory, {
     clock: systemClock,
     agent,
+    memory: loginMemory,
     questions,
     sudoQuestions,
     verify: (link, login, expected) =>

@@ -13,7 +13,7 @@ const signTimeout = 60_000;
 type AgentKey = { readonly publicKey: Buffer; readonly comment: string };
 
 /** Sends the request for the list of keys, and returns the agent's answer. */
-const requestKeyList = (socketPath: string): Promise<Buffer> =>
+const requestKeyList = (socketPath: string, timeout: number): Promise<Buffer> =>
   new Promise((resolve, reject) => {
     const socket = connect(socketPath);
     let answer = Buffer.alloc(0);
@@ -21,7 +21,7 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
       socket.destroy();
       reject(new Error(`the agent ${why}`));
     };
-    socket.setTimeout(listTimeout, () => fail('did not answer'));
+    socket.setTimeout(timeout, () => fail('did not answer'));
     socket.once('error', ({ code }: NodeJS.ErrnoException) => fail(`can't be reached (${code})`));
     socket.once('close', () => fail('hung up'));
     socket.write(encodeSshString(Buffer.of(listRequest)));
@@ -38,8 +38,11 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
  * Lists all keys of the SSH agent. The list that ssh2 offers leaves out certificates and hardware keys, and so
  * can't tell whether the system's `ssh` is worth a try.
  */
-export const listAgentKeys = async (socketPath: string): Promise<readonly AgentKey[]> => {
-  const answer = await requestKeyList(socketPath);
+export const listAgentKeys = async (
+  socketPath: string,
+  timeout = listTimeout,
+): Promise<readonly AgentKey[]> => {
+  const answer = await requestKeyList(socketPath, timeout);
   if (answer[0] !== listAnswer) throw new Error('the agent refuses to list its keys (is it locked?)');
   // After the type (1 byte) and the number of keys (4 bytes), each key has two strings.
   const next = sshStringReader(answer, 5);

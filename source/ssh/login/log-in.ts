@@ -4,7 +4,7 @@ import { clean } from '../../base/text/clean.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import { type LoginParts, type LoginResult, loginTimeouts } from '../connection-types.ts';
+import { type LoginParts, type LoginResult, loginTimeouts, type ProvenClient } from '../connection-types.ts';
 import { joinConnection } from '../openssh/control-socket.ts';
 import { logInBySystemSsh } from '../openssh/system-ssh.ts';
 import { extendClient } from '../ssh-client.ts';
@@ -27,7 +27,8 @@ import type { HostKeyProblem } from './host-keys.ts';
 import type { Ask } from './questions.ts';
 
 // Logs in to a host with the ssh2 library, and falls back to the system's `ssh` for what ssh2 lacks, such as Kerberos.
-// A `fallbackReason` says why `ssh` is needed. It comes from ssh_config, an earlier login, or ssh2's failed attempt.
+// A `fallbackReason` says why `ssh` is needed. It comes from ssh_config, a certificate, an earlier login, or ssh2's
+// failed attempt.
 
 /** The ciphers to offer. AES comes first, since most processors have it built in. */
 const ciphers: CipherAlgorithm[] = [
@@ -46,26 +47,40 @@ type LogIn = (peer: HostConfig, parts: LoginParts, signal: AbortSignal) => Promi
  * ControlMaster, which has few sessions and outlives the console. Never rejects.
  */
 export const logIn: LogIn = async (peer, parts, signal) => {
-  const login = await logInAnew(peer, parts, signal);
+  const attempt = (proven?: ProvenClient) => logInAnew(peer, parts, signal, proven);
+  const login = await parts.memory(peer, attempt, parts.ask !== undefined);
   const path = peer.ssh?.controlPath;
   if (login.kind === 'open' || path === undefined || login.why.kind === 'timeout') return login;
   const fallbackReason = 'it shares your open connection';
   return joinConnection(path, fallbackReason).catch(() => login);
 };
 
-/** Logs in on a new connection: by ssh2, and by the system's `ssh` if there is a reason to fall back to it. */
-const logInAnew: LogIn = async (peer, parts, signal) => {
+/** Logs in on a new connection: by the client that is likely to get in, and then by the other one if that may help. */
+const logInAnew = async (
+  peer: HostConfig,
+  parts: LoginParts,
+  signal: AbortSignal,
+  proven: ProvenClient | undefined,
+): Promise<LoginResult> => {
   const knownReason = parts.fallbackReason ?? peer.ssh?.fallbackReason;
   if (knownReason !== undefined) return logInBySystemSsh(peer, knownReason, parts, signal);
-  const first = await logInBySsh2(peer, parts, signal);
   // An interactive login follows an unattended one, which has already chosen between ssh2 and `ssh`.
-  const isInteractive = parts.ask !== undefined;
-  if (first.kind === 'open' || first.fallbackReason === undefined || isInteractive) return first;
+  if (parts.ask !== undefined) return logInBySsh2(peer, parts, signal);
+
+  const likelyReason = proven ? proven.fallbackReason : await parts.keyring.findCertificate(peer);
+  const early = likelyReason === undefined ? null : await logInBySystemSsh(peer, likelyReason, parts, signal);
+  if (early !== null && (early.kind === 'open' || !maySsh2Help(early.why))) return early;
+  if (signal.aborted) return { kind: 'problem', why: cancelledProblem(formatDestination(peer)) };
+  const first = await logInBySsh2(peer, parts, signal);
+  if (first.kind === 'open' || first.fallbackReason === undefined) return first;
   const { fallbackReason, ...bySsh2 } = first;
-  const bySystemSsh = await logInBySystemSsh(peer, fallbackReason, parts, signal);
+  const bySystemSsh = early ?? (await logInBySystemSsh(peer, fallbackReason, parts, signal));
   if (bySystemSsh.kind === 'open') return bySystemSsh;
   return chooseFailure(bySsh2, bySystemSsh, fallbackReason);
 };
+
+/** Whether ssh2 may get in after this failure of `ssh`, which may be missing, or offer too many keys of the agent. */
+const maySsh2Help = ({ kind }: ConnectionProblem): boolean => ['auth', 'closed', 'host-key'].includes(kind);
 
 type FailedLogin = Extract<LoginResult, { kind: 'problem' }>;
 
@@ -205,7 +220,7 @@ const logInOver = (
     const note = (text: string) => void notes.push(text);
     const auth = createAuth(peer, {
       where,
-      keys: parts.keyring(peer, { where, ask, note }),
+      keys: parts.keyring.keysFor(peer, { where, ask, note }),
       passwords,
       ask,
       note,

@@ -12,6 +12,8 @@ export type Sign = (data: Buffer, options: SigningRequestOptions) => Promise<Buf
 /** A key to log in by. Without `sign` it is a private key, and ssh2 signs. */
 type LoginKey = { readonly name: string; readonly key: ParsedKey; readonly sign?: Sign };
 
+type KeySettings = Pick<HostConfig, 'identity' | 'ssh'>;
+
 type LoginContext = {
   /** `user@host:port` */
   readonly where: string;
@@ -30,15 +32,21 @@ export type LoginKeys = {
   readonly fallbackReason: () => string | undefined;
 };
 
+const HAS_CERTIFICATE = 'its key has a certificate';
+
+/** How long the agent may take to list its certificates, in ms. A key file must work although the agent hangs. */
+const certificateTimeout = 1_000;
+
 /** Returns why only the system's `ssh` can log in with this public key; undefined if ssh2 can. */
 const fallbackReasonOfKey = (publicKey: Buffer): string | undefined => {
   const type = keyTypeOf(publicKey);
   if (type === null || isBuiltInType(type)) return undefined;
   if (type.startsWith('sk-')) return 'its key is on a hardware token';
-  return type.endsWith('-cert-v01@openssh.com')
-    ? 'its key has a certificate'
-    : `its key has the type ${type}`;
+  return isCertificate(publicKey) ? HAS_CERTIFICATE : `its key has the type ${type}`;
 };
+
+const isCertificate = (publicKey: Buffer | undefined): boolean =>
+  publicKey !== undefined && (keyTypeOf(publicKey)?.endsWith('-cert-v01@openssh.com') ?? false);
 
 /** Returns one note for each reason why key files were skipped. */
 const describeSkipped = (files: readonly { readonly path: string; readonly why: string }[]): string[] =>
@@ -122,17 +130,23 @@ const unlockKey = async (
 };
 
 /**
- * Creates the function that collects the keys for a login, from files and from the agent at this socket.
+ * Creates the source of keys for logins: files, and the agent at this socket.
  * It remembers the keys that a passphrase has opened.
  */
 export const createKeyring = (agent?: string) => {
   /** Keys that a passphrase opened, by path. */
   const unlocked = new Map<string, ParsedKey>();
 
-  return (
-    { identity, ssh = {} }: Pick<HostConfig, 'identity' | 'ssh'>,
-    { where, ask, note }: LoginContext,
-  ): LoginKeys => {
+  /** Returns a reason to begin with the system's `ssh` if there is a certificate. sshd would refuse its plain key. */
+  const findCertificate = async ({ identity, ssh }: KeySettings): Promise<string | undefined> => {
+    const files = identity.map((path) => (path.endsWith('-cert.pub') ? path : `${path}-cert.pub`));
+    if (files.some((path) => isCertificate(readPublicKey(path)))) return HAS_CERTIFICATE;
+    if (!agent || ssh?.identitiesOnly) return undefined;
+    const keys = await listAgentKeys(agent, certificateTimeout).catch(() => []);
+    return keys.some(({ publicKey }) => isCertificate(publicKey)) ? HAS_CERTIFICATE : undefined;
+  };
+
+  const keysFor = ({ identity, ssh = {} }: KeySettings, { where, ask, note }: LoginContext): LoginKeys => {
     const files = identity.map((path) => {
       const key = unlocked.get(path);
       return { path, file: key === undefined ? readKeyFile(path) : { key } };
@@ -184,4 +198,5 @@ export const createKeyring = (agent?: string) => {
       fallbackReason: () => fallbackReason,
     };
   };
+  return { findCertificate, keysFor };
 };

@@ -6,6 +6,7 @@ import { backoff, type ConnectionParts, createConnection } from '../../../source
 import type { LoginResult } from '../../../source/ssh/connection-types.ts';
 import { createHostKeys } from '../../../source/ssh/login/host-keys.ts';
 import { createKeyring } from '../../../source/ssh/login/login-keys.ts';
+import { createLoginMemory } from '../../../source/ssh/login/login-memory.ts';
 import { createPasswords } from '../../../source/ssh/login/passwords.ts';
 import { createQuestions, type Question } from '../../../source/ssh/login/questions.ts';
 import type { SshClient } from '../../../source/ssh/ssh-client.ts';
@@ -40,6 +41,7 @@ const connect = (
     clock,
     hostKeys: createHostKeys(),
     keyring: createKeyring(),
+    memory: createLoginMemory(),
     passwords: createPasswords(),
     logins: createQueues(8),
     logIn: async () => {

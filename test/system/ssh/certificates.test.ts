@@ -65,7 +65,12 @@ describe('a login by', needs('sshd'), () => {
       ssh('ssh-add', '-q', file);
       expect(await says([], { agent: socket })).toMatchObject(bySsh);
       host.authorize([readFileSync(`${file}.pub`, 'utf8')]);
+      // ssh gets in at once, although the plain key would do, too.
+      expect(await says([file])).toMatchObject(bySsh);
+      expect(await says([], { agent: socket })).toMatchObject(bySsh);
+      vi.stubEnv('PATH', '/nowhere');
       expect(await says([], { agent: socket })).toMatchObject(bySsh2);
+      vi.unstubAllEnvs();
       ssh('ssh-add', '-D');
       ssh('ssh-keygen', '-q', '-p', '-a', '1', '-N', 'open it', '-f', file);
       rmSync(`${file}-cert.pub`);

@@ -38,6 +38,26 @@ const summary = (outcome: Outcome): string =>
     ? `${outcome.kind} ${outcome.why.kind}${outcome.why.answered ? ', answered' : ''}`
     : outcome.kind;
 
+it('keeps the signs of life out of the output of a command', () =>
+  onSsh2({}, async (shell) => {
+    expect(await shell.change(change("printf 'a\\0b' >&2"))).toMatchObject({ stderr: 'ab' });
+  }));
+
+it.each([
+  'Please login as the user "ubuntu" rather than the user "root".',
+  'Please login as the ubuntu user rather than root user.',
+])('names the account that a cloud image asks for: %s', (sentence) =>
+  onSsh2({}, async (shell) => {
+    expect(await shell.change(change('echo "$1"; echo; exit 142', { args: [sentence] }))).toMatchObject({
+      kind: 'unsent',
+      why: {
+        kind: 'no-shell',
+        help: 'Set "user" to "ubuntu" in the config, or name the host as ubuntu@HOST.',
+      },
+    });
+  }),
+);
+
 describe('a change is reported as', () => {
   it.each([
     ['unsent if the server forbids it', { exec: 'forbid' }, 'unsent no-shell'],

@@ -83,7 +83,7 @@ describe('the keys for a login', () => {
   const offersOf = async (identity: string[], agent?: string, ssh = {}, ask = false) => {
     const notes: string[] = [];
     const questions = ask ? { ask: async () => null } : {};
-    const keys = createKeyring(agent)(
+    const keys = createKeyring(agent).keysFor(
       { identity, ssh },
       { where: 'h1', note: (text) => notes.push(text), ...questions },
     );
@@ -173,7 +173,7 @@ it('asks one question at a time', async () => {
 it.each(['ssh-mldsa44-ed25519', 'ssh-mldsa44-ed25519@openssh.com'])(
   'leaves a key of the type %s to ssh',
   (type) => {
-    const keys = createKeyring()(
+    const keys = createKeyring().keysFor(
       { identity: [fileOf('newer', keyOfType(type))] },
       { where: 'h1', note: () => {} },
     );
