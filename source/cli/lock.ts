@@ -27,6 +27,7 @@ import {
   type CommandLine,
   type CommonOptions,
   formatCommandLine,
+  parseReason,
 } from './options.ts';
 
 // The commands `lock` and `unlock`. The cluster's lock lets one change run at a time, and must be held on a majority of
@@ -50,7 +51,7 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
     addClusterArgument(addCommonOptions(command))
       .description("force unlock: end a change that can't be resumed")
       .requiredOption('--id <SIX>', 'the first six characters of the id that lock prints')
-      .requiredOption('--reason <TEXT>', 'the reason, which is recorded on every peer')
+      .requiredOption('--reason <TEXT>', 'the reason, which is recorded on every peer', parseReason)
       .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 

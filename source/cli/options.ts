@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { clean } from '../base/text/clean.ts';
 import { consoleCommand } from '../base/text/message.ts';
 import { render } from '../base/text/render.ts';
 import { jumpSchema } from '../disk/config-schema.ts';
@@ -157,3 +158,6 @@ export const formatCommandLine = (words: readonly string[], options: Omit<Common
  */
 export const resumeOptions = ({ config, ...options }: CommonOptions): string =>
   formatClusterOptions({ ...options, config: config && resolve(config) });
+
+/** Parses `--reason`. It becomes one line, since logs, locks and printed commands show it on one. */
+export const parseReason = (text: string): string => clean(text).trim();

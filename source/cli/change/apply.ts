@@ -22,6 +22,7 @@ import {
   type CommandLine,
   type CommonOptions,
   formatCommandLine,
+  parseReason,
   resumeOptions,
 } from '../options.ts';
 import {
@@ -45,7 +46,7 @@ export const applyCommand = ({ program, start }: CommandLine): void => {
     .description('run a saved plan, if it still holds')
     .argument('<FILE>', 'a file that plan --out wrote')
     .option('--check', 'only compare the plan with the cluster')
-    .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '')
+    .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', parseReason, '')
     .option('--from <FILE>', "where the plan's weave script is on this machine")
     .option('--password-file <FILE>', "where the plan's password file is on this machine")
     .addHelpText(

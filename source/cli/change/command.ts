@@ -25,6 +25,7 @@ import {
   type CommonOptions,
   formatCommandLine,
   parseList,
+  parseReason,
   resumeOptions,
 } from '../options.ts';
 import {
@@ -74,7 +75,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
     const { command: name, alias, description } = procedures[verb];
     const command = addCommonOptions(program.command(name))
       .description(description)
-      .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', '');
+      .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', parseReason, '');
     if (alias !== undefined) command.alias(alias);
     addPositionalArguments(command, verb);
     addDeclaredOptions(command, kindsOfCommand(verb));

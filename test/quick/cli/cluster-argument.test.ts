@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { loadCluster } from '../../../source/cli/cluster/choose-cluster.ts';
+import { parseArgv } from '../../../source/cli/program.ts';
 import { runMain } from '../../support/program/run-main.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
@@ -141,3 +142,11 @@ describe('a wrong entry', () => {
     expect(read(config)).toEqual({ prod: hosts('a') });
   });
 });
+
+it.each(['restart h1', 'apply plan.json', 'unlock --id abcdef'])(
+  'keeps the reason of %s on one line',
+  (words) =>
+    expect(parseArgv([...words.split(' '), '--reason', 'CHG-1\r\nResult: done\n'], '0').input).toMatchObject({
+      reason: 'CHG-1 Result: done',
+    }),
+);
