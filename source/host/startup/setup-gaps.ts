@@ -22,6 +22,9 @@ type GapFinder = (facts: HostFacts) => GapReason | null;
 
 const NO_PASSWORD_DIGEST = unsupported('the host gave no checksum of the password');
 
+/** Says why root can't read a unit or an environment file. */
+const cantBeRead = (name: string): string => `${name} can't be read as a regular file of at most 64 KiB`;
+
 const whyNoUnit: GapFinder = (facts) => {
   const { unit, setup } = facts;
   if (!unit.known)
@@ -29,14 +32,14 @@ const whyNoUnit: GapFinder = (facts) => {
   // Every probe that lists the addresses also describes the setup.
   if (!setup && facts.addresses.known) return whyUnknown(facts, UNREPORTED);
   if (unit.value.load !== 'loaded') return null;
-  if (setup && !setup.directives?.length) return deniedOrFailed(facts, `${setup.unit} can't be read`);
+  if (setup && !setup.directives?.length) return deniedOrFailed(facts, cantBeRead(setup.unit));
   return unit.value.digest === null ? unsupported('the host gave no checksum of the unit') : null;
 };
 
 const whyNoSettings: GapFinder = (facts) => {
   const { files, peers, password } = analyzeStartup(facts);
   const unreadable = files.find(({ state }) => state === 'unreadable');
-  if (unreadable) return deniedOrFailed(facts, `${displayPath(unreadable.name)} can't be read`);
+  if (unreadable) return deniedOrFailed(facts, cantBeRead(displayPath(unreadable.name)));
   if (password?.value && !password.digest) return NO_PASSWORD_DIGEST;
   if (peers === null) return gapIn(facts, 'container') ?? unsupported('the list of peers was not found');
   return null;

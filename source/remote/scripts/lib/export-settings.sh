@@ -11,7 +11,7 @@ export_settings() {
   settings=$({
     printf '%s\n' "$properties" | unit_variables
     for file in $(printf '%s\n' "$properties" | sed -n 's/^EnvironmentFiles*=\(.*\) (.*/\1/p') "$2"; do
-      [ ! -f "$file" ] || { cat -- "$file"; echo; }
+      [ ! -f "$file" ] || { head -c 65536 -- "$file"; echo; }
     done
   } | weave_settings)
   for setting in $settings; do export "${setting?}"; done

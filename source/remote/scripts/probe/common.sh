@@ -108,9 +108,15 @@ emit_exact() {
 # hash_text TEXT: sets $digest to the salted sha256 of the text.
 hash_text() { digest=$(printf '%s %s' "$salt" "$1" | $sha256); digest=${digest%% *}; }
 
-# hash_file FILE: sets $digest to the sha256 of the file.
-# sha256sum puts a backslash in front if it has to escape the name.
-hash_file() { digest=$($sudo $sha256 "$1"); digest=${digest#\\}; digest=${digest%% *}; }
+# is_special PATH: whether it is a pipe or a device, whose reading may never end.
+is_special() { [ -p "$1" ] || [ -c "$1" ] || [ -b "$1" ]; }
+
+# hash_file FILE: sets $digest to the sha256 of a regular file. It reads 2 MB at most, more than any that we take may have.
+# shellcheck disable=SC2016 # The inner shell expands these.
+hash_file() {
+  digest=$($sudo sh -c '[ -f "$1" ] && [ -r "$1" ] && head -c 2000000 -- "$1" | $2' hash "$1" "$sha256")
+  digest=${digest%% *}
+}
 
 # emit_secret FIELD 'NAME VALUE': prints the name and the digest of the value. Remembers weave's password.
 emit_secret() {

@@ -108,7 +108,7 @@ script_tag() {
 # image_owner SCRIPT: prints the Docker Hub account from which a weave script pulls its images by default.
 # Example: `weaveworks` for the line `DOCKERHUB_USER=${DOCKERHUB_USER:-weaveworks}`.
 # sed finds the first such line, and deletes everything up to `:-`, the closing brace and any quotes.
-image_owner() { $sudo sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$1"; }
+image_owner() { is_special "$1" || $sudo sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$1"; }
 
 # Whether a call of the weave script would make Docker pull its image, by read_images. A probe must change nothing.
 would_pull() (

@@ -76,7 +76,10 @@ read_unit() {
   for file in $fragment $dropins; do
     # Drop-ins in a folder named just `service.d` apply to every service. Skip them unless they are under /etc.
     case $file in */service.d/*) case $file in "$root"/etc/*) ;; *) continue ;; esac ;; esac
-    text=$($sudo cat -- "$file") || { unit_text=; return; }
+    # A link to /dev/null masks a file. Reading one byte beyond 64 KiB reveals a too long one, and the dot keeps that byte.
+    if is_special "$file" && [ ! "$file" -ef /dev/null ]; then unit_text=; return; fi
+    text=$($sudo head -c 65537 -- "$file" && printf .) && [ ${#text} -le 65537 ] || { unit_text=; return; }
+    text=${text%.} text=${text%"$nl"}
     unit_text="$unit_text=> $file$nl$text$nl"
   done
   parse_unit
