@@ -17,8 +17,8 @@ import {
   readConfigFile,
 } from '../disk/config.ts';
 import { type ClusterConfig, colors, normalizeColor } from '../disk/config-schema.ts';
-import { describeFileError } from '../disk/files.ts';
 import { addCluster, removeCluster, replaceConfig } from '../disk/save-config.ts';
+import { describeFileError } from '../input/read-file.ts';
 import { entryForDestination } from './cluster/destination.ts';
 import { printAndSucceed, requireTerminal } from './console/terminal.ts';
 import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';

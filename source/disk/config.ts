@@ -9,6 +9,8 @@ import { clean } from '../base/text/clean.ts';
 import { formatFieldPath } from '../base/text/json.ts';
 import { findJsonMistake } from '../base/text/json-mistake.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { fileLimits } from '../input/limits.ts';
+import { describeFileError, readBytes } from '../input/read-file.ts';
 import {
   type ClusterConfig,
   type ConfigFile,
@@ -17,7 +19,7 @@ import {
   migrateConfig,
   type StoredConfig,
 } from './config-schema.ts';
-import { describeFileError, readBytes, unlessMissing } from './files.ts';
+import { unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
 // Reads and validates the console's config, a JSON file of clusters. A `StoredConfig` is the file as written, maybe in
@@ -62,9 +64,6 @@ const expectedValue: z.core.$ZodErrorMap = (issue) => {
 
 const nextStep = 'Fix the file and try again.';
 
-/** The size limit of a config file, in bytes. A cluster of 1,000 hosts with all settings has less than 1 MB. */
-export const CONFIG_BYTES = 4_000_000;
-
 /** A problem whose message says that the config was not changed. */
 export class ConfigUnchanged extends UsageProblem {}
 
@@ -77,7 +76,9 @@ const unusableConfigError = (path: string, error: unknown): UsageProblem =>
 /** Reads a config file; null if there is none. With `pipes`, it may also be a pipe. Throws UsageProblem. */
 export const readConfigFile = (path: string, options?: { readonly pipes: boolean }): Buffer | null => {
   try {
-    return unlessMissing(() => readBytes(path, CONFIG_BYTES, options));
+    return unlessMissing(() =>
+      readBytes(path, options?.pipes ? fileLimits.config : { ...fileLimits.config, pipeTime: undefined }),
+    );
   } catch (error) {
     throw unusableConfigError(path, error);
   }

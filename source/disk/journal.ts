@@ -6,7 +6,6 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readSync,
   writeFileSync,
 } from 'node:fs';
 import { homedir } from 'node:os';
@@ -14,9 +13,11 @@ import { join } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { fileLimits } from '../input/limits.ts';
+import { describeFileError, readBytes, readEnd } from '../input/read-file.ts';
 import { formatJournalLine, type JournalEntry, type ParsedJournal, parseJournal } from '../journal/entry.ts';
 import { timeInUniqueId } from '../ssh/local-identity.ts';
-import { attempt, describeFileError, readBytes, unlessMissing, withOpenFile } from './files.ts';
+import { attempt, unlessMissing } from './files.ts';
 
 // Stores the journals, which messages call logs. Each change to a cluster, such as adding a peer, has one: a file with
 // a JSON entry on each line, named after the id of the change (`run`).
@@ -30,13 +31,11 @@ export const journalFolder = (env: Readonly<Record<string, string | undefined>> 
 /** Whether an id is safe as a file name. Ids also come from lock files on the peers. */
 const isChangeId = (run: string): boolean => /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/.test(run);
 
-/** The size limit of a log, in bytes. */
-const LOG_BYTES = 100_000_000;
-
 const journalPath = (folder: string, run: string): string => join(folder, `${run}.jsonl`);
 
 /** Reads the text of a log; null if there is none. */
-const logText = (path: string): string | null => unlessMissing(() => decodeFile(readBytes(path, LOG_BYTES)));
+const logText = (path: string): string | null =>
+  unlessMissing(() => decodeFile(readBytes(path, fileLimits.log)));
 
 /**
  * Opens or creates the log file of the change with the id `run`; `earlier` has the entries that it already holds.
@@ -78,10 +77,10 @@ export type JournalHeading = {
   readonly isDemo: boolean;
 };
 
-/** Reads the first line of a file, or its beginning if it is longer than `buffer`. Empty if it can't be read. */
-const firstLine = (path: string, buffer: Buffer): string => {
-  const length = attempt(() => withOpenFile(path, (file) => readSync(file, buffer))) ?? 0;
-  const head = buffer.subarray(0, length);
+/** Reads the first line of a log. Empty if it can't be read. */
+const firstLine = (path: string): string => {
+  // Enough for a first line that lists 1,000 members.
+  const head = attempt(() => readEnd(path, fileLimits.log, 'start', 32_768)) ?? Buffer.of();
   const end = head.indexOf('\n');
   return head.toString('utf8', 0, end < 0 ? head.length : end);
 };
@@ -107,11 +106,9 @@ const listIds = (folder: string): readonly string[] => {
  * Throws UsageProblem if the folder can't be read.
  */
 export const readHeadings = (folder: string): readonly JournalHeading[] => {
-  // Enough for a first line that lists 1,000 members.
-  const buffer = Buffer.allocUnsafe(32_768);
   return listIds(folder)
     .map((run) => {
-      const first = tryParseJson(firstLine(journalPath(folder, run), buffer));
+      const first = tryParseJson(firstLine(journalPath(folder, run)));
       const { at, cluster, demo }: Record<string, unknown> = Object(first);
       const began = typeof at === 'string' ? at : timeInUniqueId(run);
       return { run, began, cluster: typeof cluster === 'string' ? cluster : null, isDemo: demo === true };

@@ -3,18 +3,20 @@ import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import { decodeFile } from '../base/text/bytes.ts';
+import { parseLimitedJson } from '../base/text/json.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { sightingsOf } from '../cluster/identity/sightings.ts';
 import { asRecords, type Sighting, sightingSchema, usableRows } from '../host/identity-record.ts';
+import { fileLimits } from '../input/limits.ts';
+import { readBytes } from '../input/read-file.ts';
 import type { IdentityStore } from '../ports.ts';
 import { ringEntries } from '../weave/peer-report.ts';
-import { attempt, readBytes, writeAtomically } from './files.ts';
+import { attempt, writeAtomically } from './files.ts';
 import { journalFolder } from './journal.ts';
 
 // Remembers which peer was at which addresses, in one file for each cluster. The config can't hold that, since earlier
 // releases refuse unknown keys in it.
 
-const MAX_BYTES = 4_000_000;
 const MAX_FILES = 200;
 /** How old the dates in a file may get before it is written although nothing else has changed, in ms. */
 const REFRESH_AGE = 5 * 60_000;
@@ -44,7 +46,9 @@ const namesInCluster = ({ reports }: ClusterView): ReadonlySet<string> =>
 function findFile(folder: string, view: ClusterView) {
   const names = namesInCluster(view);
   for (const path of listFiles(folder)) {
-    const stored = attempt(() => storedFile.parse(JSON.parse(decodeFile(readBytes(path, MAX_BYTES)))));
+    const stored = attempt(() =>
+      storedFile.parse(parseLimitedJson(decodeFile(readBytes(path, fileLimits.knownPeers)))),
+    );
     if (!stored) continue;
     const isOfCluster = ({ name, addresses }: Sighting) =>
       names.size > 0

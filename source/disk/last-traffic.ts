@@ -2,14 +2,16 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
+import { parseLimitedJson } from '../base/text/json.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { Inventory } from '../host/inventory.ts';
+import { fileLimits } from '../input/limits.ts';
+import { readBytes } from '../input/read-file.ts';
 import { storedTraffic } from '../snapshot/format.ts';
-import { attempt, readBytes, writeAtomically } from './files.ts';
+import { attempt, writeAtomically } from './files.ts';
 import { journalFolder } from './journal.ts';
 
 /** The size limit of a file, which fits all pairs of 500 peers. */
-const MAX_BYTES = 32_000_000;
 /** How far the time of a test may be ahead of the clock, in ms. One from the future would stay "just now". */
 const CLOCK_TOLERANCE = 60_000;
 
@@ -46,7 +48,9 @@ const listFiles = (folder: string, { cluster }: Cluster) =>
 /** Reads the valid files of all clusters with this name. */
 const readFiles = (folder: string, cluster: Cluster) =>
   listFiles(folder, cluster).flatMap((path) => {
-    const stored = attempt(() => storedFile.parse(JSON.parse(readBytes(path, MAX_BYTES).toString())));
+    const stored = attempt(() =>
+      storedFile.parse(parseLimitedJson(readBytes(path, fileLimits.traffic).toString())),
+    );
     return stored ? { ...stored, path } : [];
   });
 

@@ -3,14 +3,14 @@ import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import type { PasswordSource } from '../change/params.ts';
-import { decodeExactly, describeFileError, expandHome, readBytes, systemErrorCode } from './files.ts';
-
-const MAX_BYTES = 4_096;
+import { fileLimits } from '../input/limits.ts';
+import { describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
+import { decodeExactly, expandHome } from './files.ts';
 
 /** Reads a password from a file or a pipe. A byte order mark and the line ends after the password are no part of it. */
 const readFile = (path: string): Secret => {
   try {
-    const bytes = readBytes(expandHome(path), MAX_BYTES, { pipes: true });
+    const bytes = readBytes(expandHome(path), fileLimits.password);
     return new Secret(decodeExactly(bytes).replace(/^\ufeff|[\r\n]+$/g, ''));
   } catch (error) {
     // A path that is not there may be the password itself, given by mistake.

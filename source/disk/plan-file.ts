@@ -3,31 +3,19 @@ import { lstatSync } from 'node:fs';
 import * as z from 'zod';
 import { firstMismatch } from '../base/first-mismatch.ts';
 import { decodeFile } from '../base/text/bytes.ts';
-import { formatFieldPath, tryParseJson } from '../base/text/json.ts';
+import { formatFieldPath, parseLimitedJson } from '../base/text/json.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type PlanDocument, planSchema } from '../change/review/plan-schema.ts';
-import { attempt, describeFileError, readBytes, writeAtomically } from './files.ts';
+import { fileLimits } from '../input/limits.ts';
+import { describeFileError, readBytes } from '../input/read-file.ts';
+import { attempt, writeAtomically } from './files.ts';
 import { unwrapJson } from './snapshot-file.ts';
 
 // Saves and loads a plan: the steps of a change to a cluster, as JSON for review. A plan may come back pasted from a
 // ticket, so loading tolerates new formatting and a Markdown fence, while a checksum detects edits.
 
-const MAX_BYTES = 16_000_000;
-/**
- * The most objects and lists of a plan, and how deep they may be nested.
- * Each takes far more memory than its two brackets.
- */
-const MAX_BRACKETS = 1_000_000;
-const MAX_DEPTH = 20;
-
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-
-const isDeeperThan = (depth: number, value: unknown): boolean => {
-  if (typeof value !== 'object' || value === null) return false;
-  if (depth === 0) return true;
-  return Object.values(value).some((child) => isDeeperThan(depth - 1, child));
-};
 
 /**
  * Returns the checksum of a plan.
@@ -53,10 +41,8 @@ export const formatPlan = (plan: PlanDocument): string => JSON.stringify(plan, n
 
 /** Parses the JSON of a plan file; undefined if it isn't valid JSON. */
 const parseJson = (text: string): unknown => {
-  const hasTooManyBrackets = text.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS;
-  if (hasTooManyBrackets) throw new Error('it has more rows than any plan');
   // Web pages indent with no-break spaces, which JSON doesn't allow, so all indentation is removed.
-  return tryParseJson(text.replace(/^[^\S\r\n]+/gm, ''));
+  return parseLimitedJson(text.replace(/^[^\S\r\n]+/gm, ''));
 };
 
 /** Parses the text of a plan file. Throws an Error whose message is a clause that says what is wrong. */
@@ -71,7 +57,6 @@ const parsePlan = (text: string): PlanDocument => {
     throw new Error(`it has format ${newerFormat}, written by a newer weave-console`);
   const mismatchPath = firstMismatch(planSchema, value);
   if (mismatchPath) throw new Error(`its field ${formatFieldPath(mismatchPath)} is missing or wrong`);
-  if (isDeeperThan(MAX_DEPTH, value)) throw new Error('its fields are nested deeper than those of any plan');
   if (planChecksum(value) !== value.checksum)
     throw new Error(
       'it was edited or damaged after it was saved, because its checksum does not match. ' +
@@ -83,7 +68,7 @@ const parsePlan = (text: string): PlanDocument => {
 /** Reads a plan from a file or pipe. Throws UsageProblem. */
 export const loadPlan = (path: string): PlanDocument => {
   try {
-    return parsePlan(unwrapJson(readBytes(path, MAX_BYTES, { pipes: true })));
+    return parsePlan(unwrapJson(readBytes(path, fileLimits.plan)));
   } catch (error) {
     throw new UsageProblem(`Can't use ${path}: ${describeFileError(error)}. Nothing was changed.`);
   }
@@ -91,7 +76,7 @@ export const loadPlan = (path: string): PlanDocument => {
 
 /** Whether a file holds a plan of any release and nothing else. A ticket with a plan in it is no such file. */
 const isPlanFile = (path: string): boolean => {
-  const value = attempt(() => parseJson(decodeFile(readBytes(path, MAX_BYTES))));
+  const value = attempt(() => parseJson(decodeFile(readBytes(path, fileLimits.plan))));
   return isObject(value) && ['request', 'procedure', 'steps', 'checksum'].every((field) => field in value);
 };
 

@@ -4,7 +4,6 @@ import {
   lstatSync,
   mkdirSync,
   openSync,
-  readFileSync,
   readlinkSync,
   realpathSync,
   rmSync,
@@ -14,9 +13,10 @@ import { dirname, resolve } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type AddressChange, afterAddressChange, withNewAddress, withNewPeer } from '../host/inventory.ts';
+import { fileLimits, tooLargeError } from '../input/limits.ts';
+import { blockBriefly, describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
 import { quote } from '../remote/quote.ts';
 import {
-  CONFIG_BYTES,
   ConfigUnchanged,
   checkEntry,
   checkUnitFiles,
@@ -28,16 +28,7 @@ import {
   readConfigFile,
 } from './config.ts';
 import type { ClusterConfig, HostEntry } from './config-schema.ts';
-import {
-  blockBriefly,
-  copyOwnership,
-  describeFileError,
-  rewriteFile,
-  systemErrorCode,
-  tooLargeError,
-  unlessMissing,
-  writeAtomically,
-} from './files.ts';
+import { copyOwnership, rewriteFile, unlessMissing, writeAtomically } from './files.ts';
 
 /** A lock file that stays unchanged for this long (ms) is stale: its process died. */
 const STALE_AFTER = 3_000;
@@ -109,7 +100,7 @@ const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text
 const backUpFormat1 = (file: string): void => {
   let copy = `${file}.format-1`;
   for (let next = 2; existsSync(copy); next++) copy = `${file}.format-1.${next}`;
-  writeAtomically(copy, readFileSync(file));
+  writeAtomically(copy, readBytes(file, fileLimits.config));
   copyOwnership(copy, statSync(file));
 };
 
@@ -135,7 +126,7 @@ export const replaceConfig = (
   staleAfter = STALE_AFTER,
 ): boolean => {
   try {
-    if (Buffer.byteLength(text) > CONFIG_BYTES) throw tooLargeError(CONFIG_BYTES);
+    if (Buffer.byteLength(text) > fileLimits.config.bytes) throw tooLargeError(fileLimits.config);
     const file = followSymlinks(path);
     return withLockFile(file, staleAfter, () => {
       const bytes = readConfigFile(file);

@@ -1,15 +1,14 @@
-import { readFileSync, statSync } from 'node:fs';
 import { decodeFile, detectUtf16 } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
-import { errorMessage } from '../base/text/formatting.ts';
 import type { SiteUnit } from '../host/inventory.ts';
+import { fileLimits, formatLimit } from '../input/limits.ts';
+import { describeFileError, readBytes } from '../input/read-file.ts';
 import { expandHome } from './files.ts';
-
-const MAX_BYTES = 65_536;
 
 /** Returns why this text can't be the unit for weave; null if it can. */
 const findUnitProblem = (text: string): string | null => {
-  if (Buffer.byteLength(text) > MAX_BYTES) return 'is larger than 64 KiB';
+  if (Buffer.byteLength(text) > fileLimits.unit.bytes)
+    return `is larger than ${formatLimit(fileLimits.unit)} in UTF-8`;
   const hasInvalidByteOutsideComments = /^(?![ \t]*[#;]).*\ufffd/m.test(text);
   if (text.includes('\0') || hasInvalidByteOutsideComments) return 'is not text in UTF-8';
   if (!/^[ \t]*ExecStart[ \t]*=/m.test(text)) return 'has no ExecStart= line: is it a unit?';
@@ -28,15 +27,10 @@ export const readSiteUnit = (given: string): SiteUnit => {
   const shown = clean(path, 200);
   let text: string;
   try {
-    // Check first: reading a device or a pipe may never end.
-    const found = statSync(path);
-    if (!found.isFile()) throw new RangeError(`${shown} is not a file`);
-    if (found.size > MAX_BYTES) throw new RangeError(`${shown} is larger than 64 KiB`);
-    const bytes = readFileSync(path);
+    const bytes = readBytes(path, fileLimits.unit);
     text = detectUtf16(bytes) === null ? bytes.toString() : decodeFile(bytes);
   } catch (error) {
-    if (error instanceof RangeError) throw error;
-    throw new RangeError(`cannot be read: ${clean(errorMessage(error), 200)}`);
+    throw new RangeError(`${shown} cannot be read: ${describeFileError(error)}`);
   }
   const wrong = findUnitProblem(text);
   if (wrong !== null) throw new RangeError(`${shown} ${wrong}`);

@@ -1,10 +1,10 @@
 import { lstatSync } from 'node:fs';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { fileLimits, tooLargeError } from '../input/limits.ts';
+import { describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
-import { describeFileError, readBytes, systemErrorCode, tooLargeError, writeAtomically } from './files.ts';
-
-const MAX_BYTES = 16_000_000;
+import { writeAtomically } from './files.ts';
 
 /** The kinds of archives that are recognised, but not unpacked here. */
 const archives = [
@@ -22,9 +22,11 @@ const hasSignature = (bytes: Buffer, at: number, signature: string): boolean =>
 const gunzip = (bytes: Buffer): Buffer => {
   try {
     // Loaded late, because every start of the console would pay for it.
-    return process.getBuiltinModule('node:zlib').gunzipSync(bytes, { maxOutputLength: MAX_BYTES });
+    return process
+      .getBuiltinModule('node:zlib')
+      .gunzipSync(bytes, { maxOutputLength: fileLimits.snapshot.bytes });
   } catch (error) {
-    if (systemErrorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError(MAX_BYTES);
+    if (systemErrorCode(error) === 'ERR_BUFFER_TOO_LARGE') throw tooLargeError(fileLimits.snapshot);
     throw new Error('it is packed with gzip, and damaged or cut off. Copy it again');
   }
 };
@@ -46,7 +48,7 @@ export const unwrapJson = (stored: Buffer): string => {
 /** Reads a snapshot from a file or pipe, also if it is gzipped or in a Markdown fence. Throws UsageProblem. */
 export const loadSnapshot = (path: string): Snapshot => {
   try {
-    const read = parseSnapshot(unwrapJson(readBytes(path, MAX_BYTES, { pipes: true })));
+    const read = parseSnapshot(unwrapJson(readBytes(path, fileLimits.snapshot)));
     if ('why' in read) throw new Error(read.why);
     return read;
   } catch (error) {
@@ -58,8 +60,8 @@ export const loadSnapshot = (path: string): Snapshot => {
 export const saveSnapshot = (path: string, snapshot: Snapshot): void => {
   const text = snapshotText(snapshot);
   try {
-    if (Buffer.byteLength(text) > MAX_BYTES)
-      throw new Error(`${tooLargeError(MAX_BYTES).message}. Name fewer hosts with --peers`);
+    if (Buffer.byteLength(text) > fileLimits.snapshot.bytes)
+      throw new Error(`${tooLargeError(fileLimits.snapshot).message}. Name fewer hosts with --peers`);
     const read = parseSnapshot(text);
     if ('why' in read) throw new Error(read.why);
     // The file may have appeared while the cluster was watched.

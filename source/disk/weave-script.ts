@@ -1,14 +1,12 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
 import { encodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { parseRelease, type Release } from '../host/release.ts';
-import { decodeExactly, describeFileError, systemErrorCode } from './files.ts';
-
-/** The size limit of a weave script, in bytes. */
-export const SCRIPT_BYTES = 1_000_000;
+import { fileLimits } from '../input/limits.ts';
+import { describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
+import { decodeExactly } from './files.ts';
 
 const noScript = (name: string, why: string) =>
   new UsageProblem(`${name} is not a weave script: ${why}. Nothing was changed.`);
@@ -29,11 +27,9 @@ export const parseScriptRelease = (text: string, name: string): Release => {
   return release;
 };
 
-/** Reads a file; null if it is not a regular file, or too large for a script. */
-const readSmallFile = (path: string): Uint8Array | null => {
+const readScriptFile = (path: string): Uint8Array => {
   try {
-    const file = statSync(path);
-    return file.isFile() && file.size <= SCRIPT_BYTES ? readFileSync(path) : null;
+    return readBytes(path, fileLimits.script);
   } catch (error) {
     if (systemErrorCode(error) === 'ENOENT')
       throw new UsageProblem(`${path} is not there. Nothing was changed.`);
@@ -47,8 +43,6 @@ const readSmallFile = (path: string): Uint8Array | null => {
  * script.
  */
 export const readWeaveScript = (path: string): { release: Release; path: string; text: Secret } => {
-  const bytes = readSmallFile(path);
-  if (bytes === null) throw noScript(path, 'it is no plain file of at most 1 MB');
-  const text = decodeExactly(bytes).replace(/^\ufeff|\r(?=\n)/g, '');
+  const text = decodeExactly(readScriptFile(path)).replace(/^\ufeff|\r(?=\n)/g, '');
   return { release: parseScriptRelease(text, path), path: clean(path, 200), text: new Secret(text) };
 };

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { MAX_LOCK_BYTES, MAX_PEER_ROWS, MAX_REPORT_BYTES } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
-import { tryParseJson } from '../base/text/json.ts';
+import { parseLimitedJson } from '../base/text/json.ts';
 import { dropSchema } from '../cluster/traffic/drop.ts';
 import { dnsResults, pairResults, pathFaults, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { problemKinds } from '../host/connection-problem.ts';
@@ -15,8 +15,6 @@ export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
 /** The version of the format. It rises only if an earlier release would misread a file; new fields are optional. */
 export const SNAPSHOT_SCHEMA = 1;
 const MAX_LINES = 10_000;
-/** The limit on `[` and `{` in a file, above that of any real one. Parsing millions takes seconds and 700 MB. */
-const MAX_BRACKETS = 400_000;
 
 /** The most pairs of a stored traffic test: all those of 500 peers. */
 const MAX_PAIRS = 250_000;
@@ -176,9 +174,7 @@ export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken
 export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
-  const hasTooManyBrackets = raw.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS;
-  if (hasTooManyBrackets) return foreign;
-  const value = tryParseJson(raw);
+  const value = parseLimitedJson(raw);
   if (value === undefined) return { why: 'it is damaged or cut off. Copy it again' };
   const schema = heading.safeParse(value).data?.schema;
   if (schema === undefined) return foreign;

@@ -1,8 +1,10 @@
 import { type ExecFileException, execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { fileLimits } from '../input/limits.ts';
+import { checkFile, describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
 import { createProfileFinder, type HostProfile } from './ssh-config-blocks.ts';
 
 // `ssh -G HOST` prints the settings that the user's ssh_config gives a host. This file runs it, and lets hosts with
@@ -46,24 +48,63 @@ const queryProblem = (
   return error.killed ? new SlowSshConfig(text) : new UsageProblem(text);
 };
 
+const NO_CONFIG = '/dev/null';
+
+const readConfig = (file: string): string =>
+  file === NO_CONFIG ? '' : readBytes(file, fileLimits.sshConfig).toString();
+
+/** Returns the problem of the first file at which ssh would hang or fill the memory. It reports other faults itself. */
+function findUnusableConfig(files: Iterable<string>): UsageProblem | undefined {
+  for (const file of files) {
+    try {
+      if (file !== NO_CONFIG) checkFile(file, fileLimits.sshConfig);
+    } catch (error) {
+      if (systemErrorCode(error) !== undefined) continue;
+      return new UsageProblem(
+        `${clean(file, 200)} can't be used as ssh_config: ${describeFileError(error)}. Nothing was changed.`,
+      );
+    }
+  }
+  return undefined;
+}
+
+/** Returns the files that ssh reads by default. It takes the home folder from the account, and not from HOME. */
+function defaultConfigs(): readonly string[] {
+  try {
+    return [`${userInfo().homedir}/.ssh/config`, '/etc/ssh/ssh_config'];
+  } catch {
+    return [];
+  }
+}
+
+const namedConfigs = (stderr: string): readonly string[] =>
+  [...stderr.matchAll(/^debug1: Reading configuration data ([^\r\n]+)\r?\n/gm)].map(([, file = '']) => file);
+
 /**
  * Creates the function that runs `ssh -G`. `options` are more options for ssh, such as `-F FILE`. `timeout` is in ms:
  * `Match exec` in ssh_config may run anything.
  */
-export const createSshRunner =
-  (options: readonly string[] = [], timeout = 30_000): RunSsh =>
-  (args) =>
+export const createSshRunner = (options: readonly string[] = [], timeout = 30_000): RunSsh => {
+  // With `-v`, ssh names each included file before it reads it.
+  const configs = new Set(options[0] === '-F' ? options.slice(1, 2) : defaultConfigs());
+  return (args) =>
     new Promise((resolve, reject) => {
-      execFile('ssh', [...options, '-G', ...args], { timeout }, (error, output, stderr) => {
-        const lines = stderr.split(/\r?\n/);
-        const files = lines
-          .map((line) => /^debug1: Reading configuration data (.+)/.exec(line)?.[1])
-          .filter((file) => file !== undefined);
-        if (error === null) return resolve({ output, files });
+      const known = findUnusableConfig(configs);
+      if (known) return reject(known);
+      const child = execFile('ssh', [...options, '-G', ...args], { timeout }, (error, output, stderr) => {
+        const problem = findUnusableConfig(namedConfigs(stderr));
+        if (problem) return reject(problem);
+        if (error === null) return resolve({ output, files: namedConfigs(stderr) });
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return resolve(null);
-        reject(queryProblem(args, error, lines, timeout));
+        reject(queryProblem(args, error, stderr.split(/\r?\n/), timeout));
+      });
+      child.stderr?.on('data', (piece: string) => {
+        const named = namedConfigs(piece);
+        for (const file of named) configs.add(file);
+        if (findUnusableConfig(named)) child.kill();
       });
     });
+};
 
 const HOSTNAME_LINE = /^hostname (.+)$/m;
 
@@ -84,7 +125,7 @@ type Batch = {
 const startBatch = (run: RunSsh, args: readonly string[], patience: number): Batch => {
   const answer = run(['-v', ...args]);
   const profileFinder = Promise.race([answer, pause(patience, null, { ref: false })])
-    .then((found) => createProfileFinder((found?.files ?? []).map((file) => readFileSync(file, 'utf8'))))
+    .then((found) => createProfileFinder((found?.files ?? []).map(readConfig)))
     // After a failure no host has a profile, so each gets its own `ssh -G`.
     .catch(() => () => null);
   return { profileFinder, outputByProfile: new Map(), first: { args, answer } };

@@ -16,6 +16,7 @@ const layers: readonly (readonly string[])[] = [
   ['ui'],
   ['session', 'demo', 'disk'],
   ['ssh'],
+  ['input'],
   ['ports.ts'],
   ['snapshot'],
   ['findings'],
@@ -129,6 +130,17 @@ describe('the layers', () => {
         ),
     );
     expect(impure).toEqual([]);
+  });
+
+  it('lets only input/ read files, so that each has its limits', () => {
+    const ownFiles = ['input', 'bundle', 'demo'];
+    const readers = [...new Set(edges.map(({ path }) => path))].filter(
+      (path) =>
+        !ownFiles.includes(folderOf(path)) &&
+        /\b(readFileSync|createReadStream)\(|\breadFile\b[^;]*from 'node:fs/.test(readFileSync(path, 'utf8')),
+    );
+    // That one loads the program's own scripts.
+    expect(readers).toEqual(['source/cli/text-imports.ts']);
   });
 
   it('lets only ssh/ and demo/ know ssh2, and only ui/ and cli/ know Ink', () => {

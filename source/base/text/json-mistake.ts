@@ -1,4 +1,5 @@
 import { clean } from './clean.ts';
+import { MAX_JSON_DEPTH } from './json.ts';
 
 /** The first error in a JSON text: its position, counted from 1, and an explanation for the user. */
 export type JsonMistake = { readonly line: number; readonly column: number; readonly why: string };
@@ -9,7 +10,6 @@ export type JsonMistake = { readonly line: number; readonly column: number; read
  */
 const TOKEN = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\/[/*]|[{}[\]:,]|[^ \t\r\n{}[\]:,"/]+|\//g;
 const LITERAL = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
-const MAX_DEPTH = 100;
 
 /** The states of the parser: what must come next, and how a message words that. A name is an object's key. */
 const expectations = {
@@ -87,7 +87,7 @@ const closingBracket = ({ names }: OpenBracket): string => (names ? '}' : ']');
 
 const takeValue = ({ text, open }: Parser, token: string, index: number): Expected | JsonMistake => {
   if (token === '{' || token === '[') {
-    if (open.length === MAX_DEPTH) return mistakeAt(text, index, 'the brackets are nested too deeply');
+    if (open.length === MAX_JSON_DEPTH) return mistakeAt(text, index, 'the brackets are nested too deeply');
     open.push({ index, names: token === '{' ? new Map() : null });
     return token === '{' ? 'name' : 'value';
   }

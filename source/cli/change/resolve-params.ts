@@ -8,8 +8,9 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { expandHome } from '../../disk/files.ts';
 import { passwordSource } from '../../disk/password.ts';
-import { parseScriptRelease, readWeaveScript, SCRIPT_BYTES } from '../../disk/weave-script.ts';
+import { parseScriptRelease, readWeaveScript } from '../../disk/weave-script.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
+import { fileLimits } from '../../input/limits.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { readHostAsRoot } from '../../session/read-host.ts';
@@ -64,7 +65,7 @@ const resolveArguments = async (
       let bytes = Buffer.alloc(0);
       const problem = await receiveBytes(read(host), command, (more) => {
         bytes = Buffer.concat([bytes, more]);
-        return bytes.length <= SCRIPT_BYTES;
+        return bytes.length <= fileLimits.script.bytes;
       });
       return problem === null ? { text: decodeLossless(bytes) } : { problem };
     },

@@ -1,17 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto';
-import {
-  accessSync,
-  appendFileSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  statSync,
-} from 'node:fs';
+import { accessSync, appendFileSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ServerHostKeyAlgorithm } from 'ssh2';
 import type { ConnectionProblem, HostKeyFault } from '../../host/connection-problem.ts';
 import type { HostConfig } from '../../host/inventory.ts';
+import { fileLimits } from '../../input/limits.ts';
+import { describeFileError, readBytes, readEnd, systemErrorCode } from '../../input/read-file.ts';
 import { sshCommandLine } from '../ssh-command.ts';
 import { changedKeyProblem, createProblem } from '../ssh-problems.ts';
 import { keyAlgorithms } from '../ssh-settings.ts';
@@ -55,11 +49,12 @@ export const fingerprint = (key: Buffer): string =>
 
 const knownHostsName = ({ host, port }: HostConfig): string => knownHostsEntryName(host, port);
 
-/** Whether a known_hosts file can be written or created, and is not /dev/null. */
+/** Whether a known_hosts file can be written or created, and is no device or pipe. */
 const canStoreKeys = (path: string): boolean => {
   try {
     accessSync(path, constants.W_OK);
-    return path !== '/dev/null';
+    const stats = statSync(path);
+    return stats.isFile() || stats.isDirectory();
   } catch {
     return !existsSync(path) && canStoreKeys(dirname(path));
   }
@@ -95,8 +90,10 @@ export const unknownKeyProblem = (
   };
 };
 
-/** A function that returns a parsed known_hosts file. `errorCode` is set if it could not be read. */
-type KnownHostsReader = (file: string) => KnownHosts & { readonly errorCode?: string };
+/** A function that returns a parsed known_hosts file. `error` says why it could not be read, unless it is missing. `isRefused`: that is its type or size. */
+type KnownHostsReader = (
+  file: string,
+) => KnownHosts & { readonly error?: string; readonly isRefused?: boolean };
 
 /** Creates a reader of known_hosts files that parses a file again only when it has changed. */
 const createReader = (): KnownHostsReader => {
@@ -107,11 +104,16 @@ const createReader = (): KnownHostsReader => {
       const stamp = `${mtimeMs} ${size}`;
       const cached = cache.get(file);
       if (cached?.stamp === stamp) return cached.read;
-      const read = parseKnownHosts(readFileSync(file, 'utf8'), file);
+      const read = parseKnownHosts(
+        file === '/dev/null' ? '' : readBytes(file, fileLimits.knownHosts).toString(),
+        file,
+      );
       cache.set(file, { stamp, read });
       return read;
     } catch (error) {
-      return { ...parseKnownHosts('', file), errorCode: (error as NodeJS.ErrnoException).code };
+      const code = systemErrorCode(error);
+      const why = code === 'ENOENT' ? undefined : describeFileError(error);
+      return { ...parseKnownHosts('', file), error: why, isRefused: code === undefined };
     }
   };
 };
@@ -121,8 +123,8 @@ const linesFor = (read: KnownHostsReader, name: string, { knownHosts }: HostConf
 
 /** Says which parts of a known_hosts file could not be read. A missing key may be there. */
 const describeUnreadable = (read: KnownHostsReader, file: string): readonly string[] => {
-  const { errorCode: code, malformed } = read(file);
-  if (code && code !== 'ENOENT') return [`${file} could not be read (${code})`];
+  const { error, malformed } = read(file);
+  if (error) return [`${file} could not be read: ${error}`];
   return malformed()
     .slice(0, 3)
     .map((at) => `${at} is malformed`);
@@ -136,7 +138,9 @@ const storeKey = (host: HostConfig, key: Buffer): void => {
   const names = host.ssh?.hashKnownHosts ? hashedName(name, randomBytes(20)) : name;
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    const lacksFinalNewline = existsSync(file) && !/(^|\n)$/.test(readFileSync(file, 'utf8'));
+    // This throws for a pipe, to which a write would never return.
+    const lastByte = existsSync(file) ? readEnd(file, fileLimits.knownHosts, 'end', 1).toString() : '';
+    const lacksFinalNewline = !['', '\n'].includes(lastByte);
     const line = `${names} ${keyTypeOf(key)} ${key.toString('base64')}\n`;
     appendFileSync(file, lacksFinalNewline ? `\n${line}` : line, { mode: 0o600 });
   } catch {
@@ -214,6 +218,13 @@ const checkHostKey = (
   // No key is listed for this port, but this one may be for port 22.
   if (linesWithShownKey.some(({ marker }) => marker === undefined)) return null;
 
+  // The file may have another key for this host, or revoke this one, so nobody is asked to accept it.
+  const refused = host.knownHosts.find((file) => read(file).isRefused);
+  if (refused !== undefined) {
+    const text = `The host key of ${name} can't be checked, since ${refused} can't be used: ${read(refused).error}. Nothing was sent.`;
+    const help = 'Fix that file, or name another one as "knownHosts" in the config.';
+    return { why: { ...createProblem('host-key', text), help }, question: null };
+  }
   const notes = host.knownHosts.flatMap((file) => describeUnreadable(read, file));
   if (authority)
     notes.push(`${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`);

@@ -1,5 +1,7 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import ssh2, { type ParsedKey } from 'ssh2';
+import { fileLimits } from '../../input/limits.ts';
+import { describeFileError, readBytes, systemErrorCode } from '../../input/read-file.ts';
 import { quote } from '../../remote/quote.ts';
 import { isBuiltInType, keyTypeOf, sshStringReader } from '../wire.ts';
 
@@ -33,15 +35,21 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
   }
 };
 
-/** Reads the key in a file such as `id_ed25519.pub` or `id_ed25519-cert.pub`; undefined if there is none. */
-export const readPublicKey = (path: string): Buffer | undefined => {
+/** Parses a line such as that of `id_ed25519.pub`; undefined if it has no key. */
+const parseKeyLine = (text: string): Buffer | undefined => {
+  const [type, encoded = ''] = text.trim().split(/\s+/, 2);
+  const key = Buffer.from(encoded, 'base64');
+  return keyTypeOf(key) === type ? key : undefined;
+};
+
+/** Reads the key in a file such as `id_ed25519-cert.pub`; undefined if there is none. `onError` gets why it can't be read. */
+export const readPublicKey = (path: string, onError?: (why: string) => void): Buffer | undefined => {
   // Most keys have no certificate, and an error for each login takes time.
   if (!existsSync(path)) return undefined;
   try {
-    const [type, encoded = ''] = readFileSync(path, 'utf8').trim().split(/\s+/);
-    const key = Buffer.from(encoded, 'base64');
-    return keyTypeOf(key) === type ? key : undefined;
-  } catch {
+    return parseKeyLine(readBytes(path, fileLimits.key).toString());
+  } catch (error) {
+    onError?.(describeFileError(error));
     return undefined;
   }
 };
@@ -64,20 +72,19 @@ const parsedKeys = new Map<string, ParsedKey | null>();
 
 /** Reads a private key file. Never throws: for a missing, locked or unsafe file it returns why it can't be used. */
 export const readKeyFile = (path: string): KeyFile => {
+  let text = '';
   const unusable = (why: string, more: object = {}): KeyFile => {
-    const publicKey = readPublicKey(path) ?? readPublicKey(`${path}.pub`);
+    const publicKey = parseKeyLine(text) ?? readPublicKey(`${path}.pub`);
     return { key: null, why, publicKey, ...more };
   };
-  let text: string;
   // The permission bits. They stay 0 for another user's file, which is not checked.
   let mode = 0;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readBytes(path, fileLimits.key).toString();
     const stat = statSync(path);
     if (stat.uid === process.getuid?.()) mode = stat.mode & 0o777;
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    return unusable(code === 'ENOENT' ? 'there is no such file' : `it could not be read (${code})`);
+    return unusable(systemErrorCode(error) === 'ENOENT' ? 'there is no such file' : describeFileError(error));
   }
   const { cipher = 'none', ...head } = readHead(text);
   const type = head.publicKey && keyTypeOf(head.publicKey);

@@ -23,9 +23,13 @@ export type KnownHosts = {
 /** Captures the fields of `[@MARKER] NAMES TYPE BASE64-KEY`. */
 const LINE = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
 
-/** Parses the text of a known_hosts file. `file` is its path, for messages. */
+/** More than real lines could be within the size limit. Millions of short ones would take seconds. */
+const MAX_LINES = 500_000;
+
+/** Parses the text of a known_hosts file. `file` is its path, for messages. Throws if it has too many lines. */
 export const parseKnownHosts = (text: string, file: string): KnownHosts => {
-  const lines = text.split('\n');
+  const lines = text.split('\n', MAX_LINES + 1);
+  if (lines.length > MAX_LINES) throw new Error('it has too many lines: the limit is 500,000');
   const entryIndexes = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
   const placeOf = (index: number): string => `${file}:${index + 1}`;
   const namesAt = (index: number): string => LINE.exec(lines[index] ?? '')?.[2] ?? '';

@@ -157,7 +157,9 @@ export const createKeyring = (agent?: string) => {
     const skipped = unusableFiles.filter(({ locked }) => ask === undefined || locked === undefined);
     for (const text of describeSkipped(skipped)) note(text);
 
-    const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
+    const certificates = identity.map((path) =>
+      readPublicKey(`${path}-cert.pub`, (why) => note(`${path}-cert.pub was skipped: ${why}`)),
+    );
     // Why the system's `ssh` may succeed where ssh2 fails. The files may give a reason now. The agent may give one
     // later, when it lists a key that ssh2 can't use, or refuses to sign.
     let fallbackReason = [...unusableFiles.map(({ publicKey }) => publicKey), ...certificates]

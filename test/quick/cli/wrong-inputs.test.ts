@@ -109,7 +109,7 @@ describe('a config with', () => {
     [
       'a unit that is not there',
       config({ ...one, unitFile: '/none' }),
-      'prod.unitFile: cannot be read: ENOENT',
+      'prod.unitFile: /none cannot be read: no such file',
     ],
     ['a list for all', '[]', '(the whole file): must be settings in { }'],
     [
@@ -201,7 +201,7 @@ describe('a key file that', () => {
   };
   it.each([
     ['is not there', () => join(folder, 'none'), 'there is no such file'],
-    ['is a folder', () => folder, 'it could not be read (EISDIR)'],
+    ['is a folder', () => folder, 'it is a folder, not a file'],
     ['wants a passphrase', () => key('locked', 'x y z'), 'add it to the agent (ssh-add)'],
     ['is public', () => `${key('half')}.pub`, 'it is not a private key'],
     ['is none', () => file('text', 'hello'), 'it is not a private key in a format that this program reads'],

@@ -122,12 +122,12 @@ describe('the config file', () => {
     });
 
     it.each([
-      ['is not there', null, /cannot be read: ENOENT/],
-      ['is a folder', folder, /config-.* is not a file/],
+      ['is not there', null, /cannot be read: no such file/],
+      ['is a folder', folder, /config-.* it is a folder, not a file/],
       ['is no unit', 'hello\n', /has no ExecStart= line: is it a unit\?/],
       ['has ExecStart= only in a comment', '# ExecStart=/bin/true\n', /has no ExecStart= line/],
       ['holds NUL bytes', `${unit}\0`, /is not text in UTF-8/],
-      ['is too large', `${unit}${'#'.repeat(65_536)}`, /is larger than 64 KiB/],
+      ['is too large', `${unit}${'#'.repeat(65_536)}`, /the limit is 64 KiB/],
       ['holds a password', `${unit}Environment=WEAVE_PASSWORD=x\n`, /holds a password: that belongs into/],
       [
         'has a password in an option',

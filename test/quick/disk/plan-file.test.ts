@@ -57,7 +57,7 @@ it.each([
   [
     'deeply nested',
     text.replace('{', `{"more":${'['.repeat(50_000)}${']'.repeat(50_000)},`),
-    'nested deeper',
+    'nested too deeply',
   ],
   ['of a later format', text.replace('"schema": 1', '"schema": 2'), 'a newer weave-console'],
 ])('refuses a file that is %s', (_, content, reason) => {

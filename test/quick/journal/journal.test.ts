@@ -57,6 +57,23 @@ it.each([
   expect(parseJournal(text)).toEqual({ entries: [opened], problems });
 });
 
+const GIVEN_UP = 'from here on it was not read, since too much of it is no log';
+
+it.each([
+  ['plain text', 'a line\n'.repeat(1e5), ['1: this line is cut off, or not JSON', `1001: ${GIVEN_UP}`]],
+  ['other JSON', '{"a":1}\n'.repeat(1e5), ['1: the field kind does not fit', `1001: ${GIVEN_UP}`]],
+  ['empty lines', '\n'.repeat(1e6), [`1001: ${GIVEN_UP}`]],
+  ['deep nesting', '{"a":'.repeat(101), ['1: it is nested too deeply: the limit is 100 levels']],
+  ['a line without end', `{${' '.repeat(16e6)}}`, ['1: this line is too long: the limit is 16 MB']],
+])('gives up early on %s', (_, text, problems) =>
+  expect(parseJournal(text)).toEqual({ entries: [], problems }),
+);
+
+it('counts no brackets within the texts of a log', () => {
+  const entry = { ...opened, reason: '\\"[{'.repeat(200) };
+  expect(parseJournal(formatJournalLine(entry)).entries).toEqual([entry]);
+});
+
 it('reads all complete lines of a truncated file', () => {
   const text = [opened, intent('s'), verified].map(formatJournalLine).join('');
   fc.assert(

@@ -52,7 +52,11 @@ describe('a snapshot file', () => {
     ['is empty', '', 'not a snapshot'],
     ['is a config', '{"schema":1,"clusters":{}}', 'not a snapshot'],
     ['is cut off', text.slice(0, 5000), 'damaged or cut off'],
-    ['is mostly brackets', text.replace('"hosts": [', `$&${'{},'.repeat(1e6)}`), 'not a snapshot'],
+    [
+      'is mostly brackets',
+      text.replace('"hosts": [', `$&${'{},'.repeat(1e6)}`),
+      'too many objects and lists',
+    ],
     ['is newer', text.replace('"schema": 1', '"schema": 2'), 'format 2. Open it with a newer'],
     ['lacks a field', text.replace('"facts"', '"fact"'), 'hosts.0.facts'],
     ['has an option as address', text.replace('"address": "', '"address": "-o'), 'hosts.0.address'],

@@ -92,10 +92,14 @@ it.each([
   { text: '#!/bin/sh\n', why: 'it has no line SCRIPT_VERSION=' },
   { text: '#!/bin/sh\nSCRIPT_VERSION="1.0.0"\n', why: 'it names no images of weave' },
   { text: script.replace('2.9.0', 'unreleased'), why: '"unreleased" of rajchaudhuri is no release' },
-  { text: script.repeat(5_000), why: 'it is no plain file of at most 1 MB' },
 ])('refuses a file that is no weave script: $why', ({ text, why }) => {
   const path = openHost().write('file', text);
   expect(() => readWeaveScript(path)).toThrow(`${path} is not a weave script: ${why}. Nothing was changed.`);
+});
+
+it('refuses a script beyond its limit', () => {
+  const path = openHost().write('file', script.repeat(5_000));
+  expect(() => readWeaveScript(path)).toThrow(`${path} can't be read: it is too large: the limit is 1 MB.`);
 });
 
 it('takes a script in UTF-16', () => {

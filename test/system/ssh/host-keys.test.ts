@@ -102,6 +102,11 @@ describe('a host key is refused if it', () => {
     expect(problemWith(text(), port)).toContain('Nothing was sent');
   });
 
+  const holding = (text: string) => {
+    writeFileSync(file, text);
+    return file;
+  };
+
   it('is unknown. Then all that may help is named', () => {
     const malformed = [
       'h1 ssh-ed25519',
@@ -113,8 +118,21 @@ describe('a host key is refused if it', () => {
     expect(why).toContain(`There is no line for it in ${file}`);
     expect(why).toContain(`${file}:1 is malformed; ${file}:2 is malformed; ${file}:3 is malformed`);
     expect(why).toContain(`${file}:4 names a certificate authority`);
-    const missing = createHostKeys().check(hostAt(22, [folder.path]), blob(ours));
-    expect(missing?.why.text).toContain('could not be read (EISDIR)');
+  });
+
+  it.each([
+    ['a folder', () => folder.path, 'it is a folder, not a file'],
+    ['a device', () => '/dev/zero', 'it is a device, not a file'],
+    ['too large', () => holding('#'.repeat(33e6)), 'it is too large: the limit is 32 MB'],
+    ['all line ends', () => holding('\n'.repeat(1e6)), 'it has too many lines: the limit is 500,000'],
+  ])('is not offered for acceptance if known_hosts is %s', (_, make, why) => {
+    const path = make();
+    expect(createHostKeys().check(hostAt(22, [path]), blob(ours))).toMatchObject({
+      why: {
+        text: `The host key of h1 can't be checked, since ${path} can't be used: ${why}. Nothing was sent.`,
+      },
+      question: null,
+    });
   });
 
   it('is unknown. Then a command adds it', () => {

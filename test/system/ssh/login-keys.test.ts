@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -14,6 +14,11 @@ afterAll(() => folder.remove());
 const pathOf = (name: string) => join(folder.path, name);
 const fileOf = (name: string, text: string) => {
   writeFileSync(pathOf(name), text, { mode: 0o600 });
+  return pathOf(name);
+};
+
+const pipeOf = (name: string) => {
+  execFileSync('mkfifo', ['-m', '600', pathOf(name)]);
   return pathOf(name);
 };
 
@@ -34,6 +39,12 @@ describe('a key file', () => {
     expect(readKeyFile(makeKey(folder.path, `plain-${type}`, type).file).key).not.toBeNull();
   });
 
+  it('is read from a pipe, which is fed only once, for each login', () => {
+    const pipe = pipeOf('manager');
+    spawn('sh', ['-c', 'cat "$0" >"$1"', makeKey(folder.path, 'served').file, pipe]);
+    expect([readKeyFile(pipe).key, readKeyFile(pipe).key]).not.toContain(null);
+  });
+
   it('is read in the old format', () => {
     const { file } = makeKey(folder.path, 'old', 'rsa');
     execFileSync('ssh-keygen', ['-q', '-p', '-m', 'PEM', '-N', '', '-f', file], { stdio: 'ignore' });
@@ -50,7 +61,14 @@ describe('a key file', () => {
     ['a hardware key', () => fileOf('hardware', hardwareKey), 'it is on a hardware token'],
     ['only the public key', () => `${makeKey(folder.path, 'half').file}.pub`, 'it is not a private key'],
     ['other text', () => fileOf('text', 'hello'), 'it is not a private key'],
-    ['a folder in its place', () => folder.path, 'it could not be read (EISDIR)'],
+    ['a folder in its place', () => folder.path, 'it is a folder, not a file'],
+    ['a device in its place', () => '/dev/zero', 'it is a device, not a file'],
+    ['2 MB', () => fileOf('large', 'x'.repeat(2e6)), 'it is too large: the limit is 1 MB'],
+    [
+      'a pipe that nobody feeds',
+      () => pipeOf('locked-manager'),
+      'it is a pipe, and nothing was written to it',
+    ],
   ])('with %s is skipped', (_, make, why) => {
     expect(readKeyFile(make())).toMatchObject({ key: null, why: expect.stringContaining(why) });
   });
