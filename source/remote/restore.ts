@@ -13,15 +13,19 @@ import { weaveSetupArguments } from './weave.ts';
 /** The further time for a command that waits for a site's units. systemd gives each 90 s to stop. */
 const UNITS_TIME = 180_000;
 
+/** A name to add to weaveDNS, or to remove from it. */
+type Name = DnsEntry & { readonly isRemoved?: true };
+
 /** What a restore gives back, and the lines that stay in the host's file afterwards. */
 type Restore = {
   readonly exposed: readonly string[];
-  readonly names: readonly DnsEntry[];
+  readonly unmasqueraded?: readonly string[];
+  readonly names: readonly Name[];
   readonly linesToKeep: readonly string[];
   /** Set for a job, which first waits for weave: more names, each only for a container that still has its address. */
-  readonly ownNames?: readonly DnsEntry[];
+  readonly ownNames?: readonly Name[];
   /** Set for a job: names for the containers that these units start. Their `owner` is the container's name. */
-  readonly followingNames?: readonly (DnsEntry & { readonly unit: string })[];
+  readonly followingNames?: readonly (Name & { readonly unit: string })[];
   readonly startsUnits?: boolean;
 };
 
@@ -31,16 +35,18 @@ type Restore = {
  */
 export const restoreApplications = (
   peer: HostConfig,
-  { exposed, names, linesToKeep, ownNames, followingNames = [], startsUnits }: Restore,
+  { exposed, unmasqueraded = [], names, linesToKeep, ownNames, followingNames = [], startsUnits }: Restore,
   shown: Pick<Command, 'says' | 'does'>,
 ): Command<'changes'> => {
-  const words = ({ address, owner, name }: DnsEntry) => `${address} ${owner} ${name}`;
+  const line = (kind: string, { address, owner, name, isRemoved }: Name) =>
+    `${kind}${isRemoved ? '-removed' : ''} ${address} ${owner} ${name}`;
   const lines = [
-    ...(ownNames ? ['await', ...ownNames.map((entry) => `own ${words(entry)}`)] : []),
+    ...(ownNames ? ['await', ...ownNames.map((entry) => line('own', entry))] : []),
     ...exposed.map((cidr) => `expose ${cidr}`),
-    ...names.map((entry) => `name ${words(entry)}`),
+    ...unmasqueraded.map((cidr) => `unmasquerade ${cidr}`),
+    ...names.map((entry) => line('name', entry)),
     ...(startsUnits ? ['units'] : []),
-    ...followingNames.map((entry) => `follow ${words(entry)} ${entry.unit}`),
+    ...followingNames.map((entry) => `${line('follow', entry)} ${entry.unit}`),
     ...linesToKeep.map((line) => `keep ${line}`),
   ];
   const args = [...weaveSetupArguments(peer), CONTAINER_QUERIES.PROCESS_FORMAT, peer.stateDir];

@@ -7,6 +7,7 @@ import { type SavedState, saveEach } from '../saved-state.ts';
 import type { CommandAction } from '../steps/action.ts';
 import { alsoReading, alsoSaving, commandOf, hostAddresses, type Step } from '../steps/step.ts';
 import { additionsToSave, captureAdditions, namesAreKnown, planAdditions } from './additions/capture.ts';
+import { noteRemovedNames } from './additions/removed-names.ts';
 import { additionsState, formatKept, NOT_CAPTURED_YET } from './additions/saved-additions.ts';
 import {
   formatUnitsToKeep,
@@ -62,6 +63,7 @@ export function withRestoreDataOn(
       saveEach(ids, (id) => ({
         ...(hasUnits(context, id) && unitState.write({ isPlanned: true }, id)),
         ...planAdditions(context, id),
+        ...noteRemovedNames(context, id),
       })),
   };
   return alsoSaving(keeping, (context) => saveEach(foundStopped(context, ids, change), takeFile));

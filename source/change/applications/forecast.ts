@@ -9,7 +9,7 @@ import { applicationsOn, containersStoppingWithWeave } from '../checks/running.t
 import { distinctNames, listOrCount, type Placed, type Row } from '../row.ts';
 import { hostsOfTurns, isMaintenance, leavingHosts, restartedHosts, type Turn } from '../steps/turn.ts';
 import { findAtRisk } from './additions/at-risk.ts';
-import { describeAtRisk, listSome } from './additions/describe.ts';
+import { addedNames, describeAtRisk, listSome, removedNames } from './additions/describe.ts';
 import { LONG_INTERVAL } from './health.ts';
 import { describeLeftByReboot, leftByReboot } from './left-by-reboot.ts';
 import { listApplications } from './list.ts';
@@ -183,7 +183,11 @@ export function applicationRows(forecast: Forecast): readonly Row[] {
   const additions = [...forecast.additions.values()];
   const restored = [
     ...additions.flatMap(({ exposed }) => exposed),
-    ...new Set(additions.flatMap(({ names }) => names.map(({ name }) => name))),
+    ...new Set(additions.flatMap(addedNames)),
+  ];
+  const keptOff = [
+    ...new Set(additions.flatMap(removedNames)),
+    ...additions.flatMap(({ unmasqueraded = [] }) => unmasqueraded.map((cidr) => `masquerading for ${cidr}`)),
   ];
   const effect = forecast.recreatesContainers ? ': down until started again, perhaps with new addresses' : '';
   return [
@@ -228,6 +232,13 @@ export function applicationRows(forecast: Forecast): readonly Row[] {
       additions.some(({ exposed }) => exposed.length > 0) ? 'addition' : 'added name',
       (list) => list,
       'Weave forgets added names at a restart, and the addresses of weave expose at a reboot.',
+    ),
+    ...rowOf(
+      'Keeps off',
+      keptOff,
+      'removed setting',
+      (list) => list,
+      'A start of weave registers removed names and turns masquerading on. The change undoes that a few seconds later.',
     ),
     ...waitingRows(forecast),
   ];

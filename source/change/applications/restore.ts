@@ -88,10 +88,18 @@ export const stateAfterRestore = (context: CheckContext, id: HostAddress): Saved
   if (missing === null) return {};
   const { restorable, waiting, taken } = missing;
   const waitingFlag = waiting.length > 0 ? additionsState.write({ isWaiting: true }, id) : {};
-  if (!crowdsLockRecord(context.saved)) return waitingFlag;
+  const before = savedAdditions(context, id);
+  // A name that is removed again is forgotten, since somebody may put its container back into service at any time.
+  const isPending = ({ name, isRemoved }: AddedName) =>
+    !isRemoved || [...restorable.names, ...waiting].some((other) => other.isRemoved && other.name === name);
   // `dropped` counts the additions that never fitted into the record. Saving again would lose that count.
-  if (savedAdditions(context, id).dropped > 0) return waitingFlag;
+  if (before.dropped > 0) return waitingFlag;
+  if (!crowdsLockRecord(context.saved))
+    return before.names.every(isPending)
+      ? waitingFlag
+      : { ...waitingFlag, ...saveAdditions({ ...before, names: before.names.filter(isPending) }, id) };
   const stillMissing: Additions = {
+    ...restorable,
     names: [...restorable.names, ...waiting, ...taken.names],
     exposed: [...restorable.exposed, ...taken.exposed],
   };

@@ -65,8 +65,8 @@ const download = ({ system }: Machine, { href, hostname, port }: URL): Result =>
     : failure(EXIT.httpError, 'curl: (22) The requested URL returned error: 404');
 };
 
-/** Answers `PUT /name/OWNER/ADDRESS`, which adds a name to weaveDNS. */
-const addName = ({ host, system }: Machine, url: URL, field: string): Result => {
+/** Answers `PUT /name/OWNER/ADDRESS`, which adds a name to weaveDNS, and `DELETE`, which removes that of a container. */
+const changeName = ({ host, system }: Machine, url: URL, field: string, isRemoval: boolean): Result => {
   if (runningWeaver(host) === null)
     return failure(EXIT.refused, `curl: (7) ${system.curlRefused(url.hostname, url.port)}`);
   const [owner = '', address = ''] = url.pathname.split('/').slice(2);
@@ -74,7 +74,11 @@ const addName = ({ host, system }: Machine, url: URL, field: string): Result => 
   const container = host.containers.find(
     ({ id, addresses }) => id === owner && addresses[0]?.startsWith(`${address}/`),
   );
-  if (container) container.dnsNames = [...new Set([...container.dnsNames, name])];
+  if (isRemoval) {
+    if (!container?.dnsNames.includes(name)) return result(0);
+    container.dnsNames = container.dnsNames.filter((other) => other !== name);
+    container.removedDnsNames = [...container.removedDnsNames, name];
+  } else if (container) container.dnsNames = [...new Set([...container.dnsNames, name])];
   else host.path = { ...host.path, foreignNames: [...host.path.foreignNames, { owner, address, name }] };
   return result(0);
 };
@@ -88,6 +92,11 @@ export const curl: StandIn = (machine, args) => {
   if (url?.protocol === 'https:') return download(machine, url);
   if (url?.hostname !== '127.0.0.1' || !['6782', '6784'].includes(url.port)) return unknownCall('curl', args);
   if (url.pathname.startsWith('/name/'))
-    return addName(machine, url, optionValue(args, '--data-urlencode') ?? '');
+    return changeName(
+      machine,
+      url,
+      optionValue(args, '--data-urlencode') ?? '',
+      optionValue(args, '-X') === 'DELETE',
+    );
   return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
 };

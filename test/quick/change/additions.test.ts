@@ -12,10 +12,13 @@ import { planContent } from '../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../source/change/review/plan-differences.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
+import { NO_HOOKS } from '../../../source/host/hooks.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { unitStop } from '../../../source/remote/unit.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
+import { known } from '../../support/cluster/host-facts.ts';
 import { host, peer, stepOf } from '../../support/cluster/world.ts';
+import { withFacts } from '../../support/plans/applications.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { changeOf, five, issues, maintenanceOf, worldAt } from '../../support/plans/steps.ts';
 import { recordedWorld } from '../../support/setups/recordings.ts';
@@ -313,20 +316,95 @@ const dns = {
 };
 it.each<[string, State, string]>([
   ['nothing if all comes back as it is', { dns, ...names(ownName, alias) }, ''],
-  ['a container that was drained by removing its name', { dns, ...names(alias) }, 'warn names-kept'],
-  [
-    'nothing for a sidecar, which has the host name of its partner',
-    { dns, ...names(ownName), attached: [shop, { ...shop, id: db.id, method: 'sidecar' }] },
-    '',
-  ],
-  ['nothing for a container in another domain', { dns: { ...dns, domain: 'example.org' } }, ''],
   ['names that weave does not list', { dns, dnsEntries: undefined }, 'warn names-kept'],
   ['a name with a blank', { dns, ...names(ownName), hasOddNames: true }, 'warn names-kept'],
-  ['an address that is exposed without masquerading', { ...exposed, masqueraded: [] }, 'warn names-kept'],
-  ['nothing for one with masquerading', { ...exposed, masqueraded: ['10.32.0.0/12'] }, ''],
 ])('the plan of a restart warns of %s', (_, state, expected) => {
   const found = issues(restart, 'preflight', contextOf(state));
   expect(/\w+ names-kept/.exec(found)?.[0] ?? '').toBe(expected);
+});
+
+describe('what was turned off', () => {
+  const removal = `10.32.0.7 ${shop.id} shop.weave.local`;
+  const [registered, removed] = [{ dns, ...names(ownName) }, { dns }];
+  const plain = { bridgeAddresses: ['10.32.0.9/12'], masqueraded: [] };
+  const restoreIn = (context: ReturnType<typeof resumed>) =>
+    stepOf(restart, 'names-after-start', context.saved);
+  const inputIn = (context: ReturnType<typeof resumed>) =>
+    commandOf(restoreIn(context))?.command(context)?.input?.reveal();
+
+  it.each<[string, State, State, string]>([
+    ['a removed host name is removed again', removed, registered, `name-removed ${removal}\n`],
+    ['but only once', removed, removed, ''],
+    [
+      'also at a new address',
+      removed,
+      { attached: [at('shop', '10.32.0.8/12')], ...names(entry(shop.id, '10.32.0.8', 'shop')) },
+      `name-removed 10.32.0.8 ${shop.id} shop.weave.local\n`,
+    ],
+    [
+      'and later, if its container is not back',
+      removed,
+      { attached: [] },
+      `keep removed ${shop.id} ${shop.id} 10.32.0.7 shop.weave.local\n`,
+    ],
+    [
+      'masquerading is turned off again',
+      plain,
+      { ...plain, masqueraded: ['10.32.0.0/12'] },
+      'unmasquerade 10.32.0.9/12\n',
+    ],
+    ['also after a reboot', plain, {}, 'expose 10.32.0.9/12\nunmasquerade 10.32.0.9/12\n'],
+    ['but not if it is off', plain, plain, ''],
+  ])('%s', (_, before, after, input) => expect(inputIn(resumed(before, after))).toBe(input));
+
+  it.each<[string, State, number]>([
+    ['a removed name', removed, 1],
+    [
+      'nothing of a sidecar, which has the host name of its partner',
+      { ...registered, attached: [shop, { ...shop, id: db.id, method: 'sidecar' }] },
+      0,
+    ],
+    ['nothing of a container in another domain', { dns: { ...dns, domain: 'example.org' } }, 0],
+    ['nothing of one that may yet get its name', { dns, attached: [{ ...shop, isNew: true }] }, 0],
+    [
+      'a name that a new one has lost',
+      { dns, attached: [{ ...shop, isNew: true, removedDnsNames: ['shop.weave.local'] }] },
+      1,
+    ],
+    [
+      'nothing of one that weave has not found on its bridge',
+      { dns, attached: [{ ...shop, brokenLink: { name: 'veth1', fault: 'off-bridge' } }] },
+      0,
+    ],
+    ['an address without masquerading', plain, 1],
+    ['nothing of one with it', { ...plain, masqueraded: ['10.32.0.0/12'] }, 0],
+  ])('the plan lists %s, and asks nothing', (_, state, rows) => {
+    expect(planPage(restart, contextOf(state)).filter((line) => line.includes('Keeps off'))).toHaveLength(
+      rows,
+    );
+    expect(issues(restart, 'preflight', contextOf(state))).not.toContain('names-kept');
+  });
+
+  it.each([
+    ['a name that the drain has removed comes back', registered, 0],
+    ['one that was removed before the drain stays away', removed, 1],
+  ])('%s', (_, undrained, count) => {
+    const saved = stepOf(restart, 'stop').observe?.(contextOf(undrained), 0) ?? {};
+    const hooks = known({ ...NO_HOOKS, drain: { change: 'x', stoppedAt: null } });
+    expect(
+      findAdditions({ ...withFacts(contextOf(removed), 'h2', { hooks }), saved }, h2).names,
+    ).toHaveLength(count);
+  });
+
+  it('the end names a removal that has failed, but not a name that somebody has added after the restore', () => {
+    const done = resumed(removed, removed);
+    const end = (saved: typeof done.saved) =>
+      describeLostAdditions({ ...contextOf(registered), saved }, h2)
+        .map(textOf)
+        .join();
+    expect(end(done.saved)).toMatch(/lacks the removal of shop.weave.local.*weave dns-remove shop -h/s);
+    expect(end({ ...done.saved, ...restoreIn(done).saveState?.(done) })).toBe('');
+  });
 });
 
 it.each([

@@ -39,6 +39,25 @@ it.each([
   ]);
 });
 
+it('removes a name again, and the two rules that masquerade', () => {
+  const host = stubHost({ weave: '', docker, curl: 'echo "curl $*"' });
+  onTestFinished(host.remove);
+  const removed = names.slice(0, 1).map((name) => ({ ...name, isRemoved: true as const }));
+  const cidr = '10.32.0.9/12';
+  const { stdout } = host.run(
+    restoreApplications(
+      inventoryPeer({ weave: 'weave' }),
+      { exposed: [], unmasqueraded: [cidr], names: removed, linesToKeep: [] },
+      {},
+    ),
+  );
+  expect(stdout.split('\n').filter((line) => / -D | DELETE /.test(line))).toEqual([
+    `docker exec weave iptables -w -t nat -D WEAVE -s ${cidr} ! -d ${cidr} -j MASQUERADE`,
+    `docker exec weave iptables -w -t nat -D WEAVE -d ${cidr} ! -s ${cidr} -j MASQUERADE`,
+    `curl -q -gsSf --noproxy * -m 10 -X DELETE -G --data-urlencode fqdn=orders.weave.local http://127.0.0.1:6784/name/${id}ffff/10.32.0.7`,
+  ]);
+});
+
 it('goes on after a failure, and reports it', () => {
   expect(restore({ weave: 'exit 1', docker: 'exit 1', curl: '' })).toEqual({
     status: 1,

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { followScreens } from '../../support/change/follow-screens.ts';
 import { runChange } from '../confirm-steps.ts';
 import { inWeaveDns } from '../containers.ts';
-import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
+import { ask, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 const COUNT = 600;
 
@@ -34,13 +34,10 @@ export const manyNames: Incident = {
     expect(await listNames()).toBe(before);
     expect(await h2.succeeds('test -e /var/lib/weave-console/added'), 'the saved names').toBe(false);
 
-    await site.host(1).run('weave dns-remove c1; weave expose --without-masquerade');
-    expectMentions(
-      await ask(site, 'plan restart h1', 0),
-      'registers removed names again',
-      'without masquerading',
-    );
-    await site.host(3).run('weave expose');
-    expect(await ask(site, 'plan restart h3', 0)).not.toContain('masquerading');
+    const h1 = site.host(1);
+    await h1.run('weave dns-remove c1; weave expose --without-masquerade');
+    await runChange(operator, ['restart', 'h1']);
+    expect(await h1.run('weave status dns')).not.toMatch(/^c1 /m);
+    expect(await h1.run('docker exec weave iptables -w -t nat -S WEAVE')).not.toContain('MASQUERADE');
   },
 };

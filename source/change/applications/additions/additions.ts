@@ -1,6 +1,6 @@
 import { memoize } from '../../../base/memoize.ts';
 import { holdersOnHost } from '../../../cluster/address-holders.ts';
-import { rangesOverlap, withoutPrefix } from '../../../host/address.ts';
+import { isSameRange, rangesOverlap, withoutPrefix } from '../../../host/address.ts';
 import { findSuccessor } from '../../../host/applications/container-states.ts';
 import type { Container, DnsEntry, HostContainers } from '../../../host/containers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -9,9 +9,11 @@ import type { CheckContext } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
 import { containerStatesOn } from '../../checks/running.ts';
 import { keptUnitsOn } from '../stopped-units.ts';
+import { findRemovedNames } from './removed-names.ts';
 
 // "Additions" are what people add to a running weave: DNS names by `weave dns-add`, and addresses of the host itself by
-// `weave expose`. This file finds them before weave stops, and works out afterwards which can be restored.
+// `weave expose`. What they have turned off counts, too, since a start turns it on: a name by `weave dns-remove`, and
+// masquerading. This file finds them before weave stops, and works out afterwards which can be restored.
 
 /** Stands in for a container's id where a DNS name or an address comes from `weave expose`. */
 const EXPOSE = 'weave:expose';
@@ -25,22 +27,35 @@ export type AddedName = DnsEntry & {
   readonly holder: string | null;
   /** Set if it led nowhere else when it was saved. Whoever has it later has then got it since. */
   readonly wasSole?: true;
+  /** Set for a host name that somebody has removed. To restore it is to remove it again. */
+  readonly isRemoved?: true;
 };
 
 /** What was added to a peer while it ran. A stop of weave loses the names, and a reboot the exposed addresses, too. */
-export type Additions = { readonly names: readonly AddedName[]; readonly exposed: readonly string[] };
+export type Additions = {
+  readonly names: readonly AddedName[];
+  readonly exposed: readonly string[];
+  /** The addresses that were exposed `--without-masquerade`. */
+  readonly unmasqueraded?: readonly string[];
+};
 
 /** The additions of a peer that has none. */
 export const NO_ADDITIONS: Additions = { names: [], exposed: [] };
 
 /** Returns the number of names and addresses. */
-export const countAdditions = ({ names, exposed }: Additions): number => names.length + exposed.length;
+export const countAdditions = ({ names, exposed, unmasqueraded = [] }: Additions): number =>
+  names.length + exposed.length + unmasqueraded.length;
 
 /** Returns all of these additions, each once. */
 export const mergeAdditions = (...all: readonly Additions[]): Additions => {
   const names = all.flatMap((some) => some.names);
   const byKey = new Map(names.map((entry) => [`${entry.owner} ${entry.address} ${entry.name}`, entry]));
-  return { names: [...byKey.values()], exposed: [...new Set(all.flatMap(({ exposed }) => exposed))] };
+  const unmasqueraded = [...new Set(all.flatMap((some) => some.unmasqueraded ?? []))];
+  return {
+    names: [...byKey.values()],
+    exposed: [...new Set(all.flatMap(({ exposed }) => exposed))],
+    ...(unmasqueraded.length > 0 && { unmasqueraded }),
+  };
 };
 
 /** Returns the containers of a host as they were read for the change, if they are known. */
@@ -93,7 +108,11 @@ const entriesByName = memoize((context: CheckContext) =>
 );
 
 /** Whether weaveDNS has this name for another container or address now. */
-export const leadsElsewhere = (context: CheckContext, { name, owner, address }: DnsEntry): boolean =>
+export const leadsElsewhere = (
+  context: CheckContext,
+  { name, owner, address, isRemoved }: AddedName,
+): boolean =>
+  !isRemoved &&
   (entriesByName(context).get(name.toLowerCase()) ?? []).some(
     (other) => other.address !== address && !(isContainerId(owner) && other.owner === owner),
   );
@@ -110,15 +129,25 @@ const hasAddress = ({ addresses }: Container, address: string): boolean =>
 
 const isSameName = (a: string, b: string | undefined): boolean => a.toLowerCase() === b?.toLowerCase();
 
+/** Whether a host is known to expose this address without masquerading. */
+const isUnmasqueraded = (
+  { bridgeAddresses = [], masqueraded }: Partial<HostContainers>,
+  cidr: string,
+): boolean =>
+  bridgeAddresses.includes(cidr) && masqueraded?.every((subnet) => !isSameRange(subnet, cidr)) === true;
+
 /** Returns the additions that a host has now. At its start, weave registers only the host name of each container. */
 export const findAdditions = (context: CheckContext, id: HostAddress): Additions => {
+  const containers: Partial<HostContainers> = containersOn(context, id) ?? {};
   const {
     dnsEntries = [],
     attached = [],
     otherIds: runningOutsideWeave = [],
     bridgeAddresses = [],
-  } = containersOn(context, id) ?? {};
-  const names: AddedName[] = [];
+  } = containers;
+  const names = findRemovedNames(context, id).map(
+    (entry): AddedName => ({ ...entry, holder: entry.owner, isRemoved: true }),
+  );
   for (const entry of dnsEntries) {
     const owner = attached.find((container) => container.id === entry.owner);
     if (owner && hasAddress(owner, entry.address)) {
@@ -131,7 +160,8 @@ export const findAdditions = (context: CheckContext, id: HostAddress): Additions
     if (isContainerGone) continue;
     names.push({ ...entry, holder: holdersOf(context, entry.address)[0]?.holder ?? null });
   }
-  return { names, exposed: bridgeAddresses };
+  const unmasqueraded = bridgeAddresses.filter((cidr) => isUnmasqueraded(containers, cidr));
+  return { names, exposed: bridgeAddresses, ...(unmasqueraded.length > 0 && { unmasqueraded }) };
 };
 
 /** The additions from before that a host lacks now. */
@@ -184,7 +214,8 @@ export const findMissingAdditions = (
   const now = containersOn(context, id);
   // Unreadable DNS entries matter only if there were names before. The same goes for the bridge's addresses.
   const entries = before.names.length === 0 || isWeaveDown ? [] : now?.dnsEntries;
-  const onBridge = before.exposed.length === 0 ? [] : now?.bridgeAddresses;
+  const { unmasqueraded = [] } = before;
+  const onBridge = before.exposed.length + unmasqueraded.length === 0 ? [] : now?.bridgeAddresses;
   if (!now || !entries || !onBridge) return null;
 
   const isHeldByAnother = (cidr: string) =>
@@ -192,6 +223,9 @@ export const findMissingAdditions = (
   const lostAddresses = before.exposed.filter((cidr) => !onBridge.includes(cidr));
   const toExpose = lostAddresses.filter((cidr) => !isHeldByAnother(cidr));
   const takenAddresses = lostAddresses.filter(isHeldByAnother);
+  const toUnmasquerade = unmasqueraded.filter(
+    (cidr) => toExpose.includes(cidr) || (onBridge.includes(cidr) && !isUnmasqueraded(now, cidr)),
+  );
 
   const running = new Set([...now.attached.map((container) => container.id), ...now.otherIds]);
   // A unit's next container gets the name, at whichever address.
@@ -212,13 +246,18 @@ export const findMissingAdditions = (
   };
   const keyOf = ({ name, address }: DnsEntry) => `${name.toLowerCase()} ${address}`;
   const present = new Set(entries.map(keyOf));
-  const lostNames = before.names
-    .map((entry) => followContainer(context, id, entry))
-    .filter((entry) => !present.has(keyOf(entry)));
+  const { added = [], removed = [] } = Object.groupBy(
+    before.names.map((entry) => followContainer(context, id, entry)),
+    ({ isRemoved }) => (isRemoved ? 'removed' : 'added'),
+  );
+  const lostNames = added.filter((entry) => !present.has(keyOf(entry)));
   const { restorable = [], waiting = [], taken = [], moved = [] } = Object.groupBy(lostNames, classify);
+  // A container that is not back gets its host name with its link.
+  const isAttached = ({ owner }: AddedName) => now.attached.some((one) => one.id === owner);
+  const toRemove = removed.filter((entry) => isAttached(entry) && (isWeaveDown || present.has(keyOf(entry))));
   return {
-    restorable: { names: restorable, exposed: toExpose },
-    waiting,
+    restorable: { names: [...toRemove, ...restorable], exposed: toExpose, unmasqueraded: toUnmasquerade },
+    waiting: [...waiting, ...removed.filter((entry) => !isAttached(entry))],
     taken: { names: taken, exposed: takenAddresses },
     moved,
   };

@@ -16,11 +16,11 @@ export const findAtRisk = (
   const mayLoseBridge = turns.some(isMaintenance) || wipedHosts(turns).length > 0;
   const atRisk = new Map<HostAddress, Additions>();
   for (const id of restartedHosts(turns)) {
-    const { names, exposed } = findAdditions(context, id);
+    const found = findAdditions(context, id);
     const losesBridge = mayLoseBridge || unitResetsWeave(context, id);
     // What an earlier change has left on the host counts, too.
     const additions = mergeAdditions(
-      { names, exposed: losesBridge ? exposed : [] },
+      { ...found, exposed: losesBridge ? found.exposed : [] },
       findLeftovers(context, id).wanted,
     );
     if (countAdditions(additions) > 0) atRisk.set(id, additions);

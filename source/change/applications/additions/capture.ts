@@ -4,6 +4,7 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, check } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
 import { inconclusive } from '../../checks/result.ts';
+import { plannedHosts } from '../../hooks/state.ts';
 import type { SavedState } from '../../saved-state.ts';
 import {
   type AddedName,
@@ -30,12 +31,13 @@ import {
  * before: an earlier stop may have lost some additions already.
  */
 export const additionsToSave = (context: CheckContext, id: HostAddress): Additions | null => {
-  const { names, exposed } = findAdditions(context, id);
+  const found = findAdditions(context, id);
   const now = {
-    names: names.map(
-      (entry): AddedName => (leadsElsewhere(context, entry) ? entry : { ...entry, wasSole: true }),
+    ...found,
+    names: found.names.map(
+      (entry): AddedName =>
+        entry.isRemoved || leadsElsewhere(context, entry) ? entry : { ...entry, wasSole: true },
     ),
-    exposed,
   };
   const onHost = keptOnHost(context, id) ?? NO_ADDITIONS;
   if (countAdditions(now) + countAdditions(onHost) === 0) return null;
@@ -49,9 +51,11 @@ export const additionsToSave = (context: CheckContext, id: HostAddress): Additio
 /** Returns the additions of a host as saved state. */
 export const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
   const additions = additionsToSave(context, id);
-  return additions && countAdditions(additions) > 0
-    ? { ...saveAdditions(additions, id), ...additionsState.write({ isOnHost: true }, id) }
-    : {};
+  if (!additions || countAdditions(additions) === 0) return {};
+  // A hook after-start may add a removed name again, so nothing checks such a name once the host has removed it.
+  const hasHook = plannedHosts(context.saved, 'after-start').includes(id);
+  const names = additions.names.filter(({ isRemoved }) => !(isRemoved && hasHook));
+  return { ...saveAdditions({ ...additions, names }, id), ...additionsState.write({ isOnHost: true }, id) };
 };
 
 /** Returns the state that plans a restore, if a stop would save anything now and none is planned yet. */

@@ -31,15 +31,29 @@ export const listSome = (items: readonly string[], most: number, separator = ' '
   return [...all.slice(0, most), ...rest].join(separator);
 };
 
+export const addedNames = ({ names }: Additions): readonly string[] =>
+  names.flatMap(({ name, isRemoved }) => (isRemoved ? [] : name));
+
+export const removedNames = ({ names }: Additions): readonly string[] =>
+  names.flatMap(({ name, isRemoved }) => (isRemoved ? name : []));
+
 /** Lists additions for use in a sentence. */
-export const listAdditions = ({ names, exposed }: Additions): string =>
-  listSome([...exposed, ...names.map(({ name }) => name)], 12);
+export const listAdditions = (additions: Additions): string =>
+  [
+    listSome([...additions.exposed, ...addedNames(additions)], 12),
+    ...Object.entries({
+      'the removal of': removedNames(additions),
+      'the setting --without-masquerade of': additions.unmasqueraded ?? [],
+    }).map(([what, items]) => items.length > 0 && `${what} ${listSome(items, 12)}`),
+  ]
+    .filter(Boolean)
+    .join(' and ');
 
 /** Returns the commands by which a person would make these additions on a host. */
 const commandsFor = (
   context: CheckContext,
   host: HostConfig,
-  { names, exposed }: Additions,
+  { names, exposed, unmasqueraded = [] }: Additions,
 ): readonly string[] => {
   const attached = containersOn(context, host.address)?.attached ?? [];
   const dnsAddArguments = (entry: AddedName): readonly string[] => {
@@ -52,9 +66,14 @@ const commandsFor = (
     return pointsToItsOwner(entry) ? [container] : [address, container];
   };
   const forNames = names.map((entry) =>
-    typedWeave(host, 'dns-add', ...dnsAddArguments(entry), '-h', entry.name),
+    typedWeave(host, entry.isRemoved ? 'dns-remove' : 'dns-add', ...dnsAddArguments(entry), '-h', entry.name),
   );
-  return [...exposed.map((cidr) => typedWeave(host, 'expose', cidr)), ...new Set(forNames)];
+  const forAddresses = [...new Set([...exposed, ...unmasqueraded])].flatMap((cidr) =>
+    unmasqueraded.includes(cidr)
+      ? [typedWeave(host, 'hide', cidr), typedWeave(host, 'expose', cidr, '--without-masquerade')]
+      : typedWeave(host, 'expose', cidr),
+  );
+  return [...forAddresses, ...new Set(forNames)];
 };
 
 /** Returns what a restore shows: its commands if they are few, or else a sentence. */
@@ -64,6 +83,10 @@ export const summarizeCommands = (
   additions: Additions,
 ): Pick<Command, 'says' | 'does'> => {
   const commands = commandsFor(context, host, additions);
+  if (additions.unmasqueraded?.length)
+    return {
+      does: 'The saved names and addresses are restored, and masquerading is turned off where it was off.',
+    };
   if (commands.length > 0 && commands.length <= 4) return { says: commands.join('; ') };
   return { does: 'The saved names and addresses are added again, as by weave dns-add and weave expose.' };
 };
@@ -79,7 +102,9 @@ export const describeAtRisk = (byHost: ReadonlyMap<HostAddress, Additions>): rea
     ];
   };
   return [
-    ...line('names', ({ names }) => names.map(({ name }) => name)),
+    ...line('names', addedNames),
+    ...line('removals of names', removedNames),
+    ...line('settings --without-masquerade', ({ unmasqueraded = [] }) => unmasqueraded),
     ...line('addresses of weave expose', ({ exposed }) => exposed),
   ];
 };

@@ -56,7 +56,7 @@ export function findLeftovers(context: CheckContext, id: HostAddress): Leftovers
       return entry.wasSole && leadsElsewhere(context, entry) ? 'moved' : 'other';
     },
   );
-  const rest = { names: other, exposed: kept.exposed };
+  const rest = { ...kept, names: other };
   // A stopped weave lists no names, and lacks them all.
   const missing = findMissingAdditions(context, id, rest);
   return {

@@ -24,7 +24,10 @@ export const additionsState = defineState({
    * Both are usually container ids.
    */
   names: listField('added-names'),
+  /** The same for the host names that were removed. */
+  removed: listField('removed-names'),
   exposed: listField('exposed'),
+  unmasqueraded: listField('unmasqueraded'),
   /** Set if the stop also wrote them to the host's own file. */
   isOnHost: flagField('added-on-host'),
   /** Set if some names had to wait for their containers. */
@@ -65,17 +68,47 @@ const parseNames = (line: string): readonly AddedName[] => {
     .map((entry) => ({ ...entry, holder: holder === NOBODY ? null : holder }));
 };
 
+/** Puts together what the lock record or a host's file has. */
+const parseAdditions = (
+  linesOf: (kind: 'names' | 'removed' | 'exposed' | 'unmasqueraded') => readonly string[],
+) =>
+  mergeAdditions({
+    names: [
+      ...linesOf('removed')
+        .flatMap(parseNames)
+        .map((entry): AddedName => ({ ...entry, isRemoved: true })),
+      ...linesOf('names').flatMap(parseNames),
+    ],
+    exposed: linesOf('exposed').filter(isIpv4Range),
+    unmasqueraded: linesOf('unmasqueraded').filter(isIpv4Range),
+  });
+
 /** Returns the additions of a host as saved state. */
-export const saveAdditions = (additions: Additions, id: HostAddress): SavedState =>
-  additionsState.write(
-    { count: countAdditions(additions), names: formatNames(additions.names), exposed: additions.exposed },
+export const saveAdditions = (additions: Additions, id: HostAddress): SavedState => {
+  const { names, exposed, unmasqueraded = [] } = additions;
+  return additionsState.write(
+    {
+      count: countAdditions(additions),
+      names: formatNames(names.filter(({ isRemoved }) => !isRemoved)),
+      removed: formatNames(names.filter(({ isRemoved }) => isRemoved)),
+      exposed,
+      unmasqueraded,
+    },
     id,
   );
+};
+
+/** The first word of each kind of line in a host's own file. */
+const KEPT = { names: 'name', removed: 'removed', exposed: 'expose', unmasqueraded: 'unmasquerade' } as const;
 
 /** Returns the lines of a host's own file. */
-export const formatKept = ({ names, exposed }: Additions): readonly string[] => [
-  ...exposed.map((cidr) => `expose ${cidr}`),
-  ...names.map(({ holder, owner, address, name }) => `name ${holder ?? NOBODY} ${owner} ${address} ${name}`),
+export const formatKept = ({ names, exposed, unmasqueraded = [] }: Additions): readonly string[] => [
+  ...exposed.map((cidr) => `${KEPT.exposed} ${cidr}`),
+  ...unmasqueraded.map((cidr) => `${KEPT.unmasqueraded} ${cidr}`),
+  ...names.map(
+    ({ holder, owner, address, name, isRemoved }) =>
+      `${isRemoved ? KEPT.removed : KEPT.names} ${holder ?? NOBODY} ${owner} ${address} ${name}`,
+  ),
   // Earlier releases pass over these lines.
   ...new Set(names.flatMap(({ name, wasSole }) => (wasSole ? `sole ${name}` : []))),
 ];
@@ -84,10 +117,11 @@ const parseKept = memoize((lines: readonly string[]): Additions => {
   const valuesOf = (kind: string) =>
     lines.map(splitFirstWord).flatMap(([word, rest]) => (word === kind ? rest : []));
   const sole = new Set(valuesOf('sole'));
-  const names = valuesOf('name')
-    .flatMap(parseNames)
-    .map((entry): AddedName => (sole.has(entry.name) ? { ...entry, wasSole: true } : entry));
-  return { names, exposed: valuesOf('expose').filter(isIpv4Range) };
+  const additions = parseAdditions((kind) => valuesOf(KEPT[kind]));
+  const names = additions.names.map(
+    (entry): AddedName => (sole.has(entry.name) ? { ...entry, wasSole: true } : entry),
+  );
+  return { ...additions, names };
 });
 
 /** Counts the lines of a host's own file that say nothing which could be restored. */
@@ -105,8 +139,8 @@ export const keptOnHost = (context: CheckContext, id: HostAddress): Additions | 
 
 /** Returns the additions of a host that the state of a change has. */
 export const additionsInState = (saved: SavedState, id: HostAddress): Additions => {
-  const { names = [], exposed = [] } = additionsState.read(saved, id);
-  return { names: names.flatMap(parseNames), exposed: exposed.filter(isIpv4Range) };
+  const fields = additionsState.read(saved, id);
+  return parseAdditions((kind) => fields[kind] ?? []);
 };
 
 /**

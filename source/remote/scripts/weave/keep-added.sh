@@ -2,6 +2,7 @@
 #
 # Arguments: state folder; then name, text and arguments of the other script, which gets the rest of the input.
 # Input:     lines `expose CIDR`, `name HOLDER OWNER ADDRESS NAME`, and `sole NAME` if nobody else had that name.
+#            `removed` is like `name`, for a name that stays away, and `unmasquerade` like `expose`.
 #            A line `end` comes before any input for the other script.
 # Exit code: 78 if the file can't be written, and weave was left alone; otherwise that of the other script.
 

@@ -3,11 +3,13 @@
 # Arguments: those of lib/weave-setup.sh, then the format by which Docker prints the id and the process of a container,
 #            and the state folder.
 # Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or, say, `weave:extern`.
+#            `unmasquerade CIDR` deletes the rules by which weave masquerades for an exposed address.
 #            `keep LINE` is what stays in the file of keep-added.sh once all others have worked.
 #            `units` starts the units that keep-units.sh has written down.
 #            A job, whose input is from before the stop, has three more. `await` waits until weave answers. `own` is a
 #            `name` that counts as failed unless its container still has the address. `follow ADDRESS CONTAINER NAME UNIT`
 #            waits for the container that this unit starts, and names its address in the same subnet.
+#            With the ending `-removed`, each of the three kinds of names is removed from weaveDNS instead.
 # Output:    the lines that were carried out.
 # Exit code: 1 if one has failed. The others are still tried.
 
@@ -42,9 +44,9 @@ await_weave() {
 
 holds() { case $held in *" $1=$2"*) ;; *) return 1 ;; esac; }
 
-# Adds $name to weaveDNS. An $owner of 12 hex digits is a container's short id. Docker is asked for the whole id,
+# Adds $name to weaveDNS, or removes it. An $owner of 12 hex digits is a container's short id. Docker is asked for the whole id,
 # because only with that does weave remove the name when the container ends.
-add_name() {
+send_name() {
   case ${#owner}:$owner in
   # Twelve characters that are not all hex digits, as in `weave:extern`.
   12:*[!0-9a-f]*) is_container=false id=$owner ;;
@@ -54,7 +56,16 @@ add_name() {
     case $id in "$owner"*) ;; *) id=$(gated docker inspect -f "$process_format" --type container "$owner") || return ;; esac ;;
   *) is_container=false id=$owner ;;
   esac
-  request -X PUT -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
+  case $kind in *-removed) set -- -X DELETE -G ;; *) set -- -X PUT -d "check-alive=$is_container" ;; esac
+  request "$@" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
+}
+
+# delete_masquerade FLAG OTHER-FLAG: deletes one of the two rules for $address, if it exists. `weave hide` would also take
+# the address and its names away. Weave's own iptables has the right backend.
+delete_masquerade() {
+  set -- WEAVE "$1" "$address" ! "$2" "$address" -j MASQUERADE
+  gated docker exec "$container" iptables -w -t nat -C "$@" 2>/dev/null || return 0
+  gated docker exec "$container" iptables -w -t nat -D "$@"
 }
 
 # Whether $owning_unit has started $owner on the weave network. Sets $found to `ID ADDRESS`.
@@ -84,16 +95,17 @@ follow() {
     followed="$owner $address"
   fi
   owner=${found% *} address=${found#* }
-  add_name
+  send_name
 }
 
 # Carries out the current line of the input.
 restore() {
-  case $kind in
+  case ${kind%-removed} in
   expose) holds weave:expose "$address" || run_weave expose "$address" ;;
-  own) holds "$owner" "$address/" && add_name ;;
+  unmasquerade) delete_masquerade -s -d && delete_masquerade -d -s ;;
+  own) holds "$owner" "$address/" && send_name ;;
   follow) owning_unit=${name#* } name=${name%% *}; follow ;;
-  *) add_name ;;
+  *) send_name ;;
   esac
 }
 
