@@ -93,6 +93,8 @@ export type HostContainers = {
   readonly stoppingIds?: readonly string[];
   /** The ids of the containers that exist, but don't run. They are read only for a change. */
   readonly stoppedIds: readonly string[];
+  /** The ids of the stopped containers that weave's proxy has created. */
+  readonly stoppedProxyIds?: readonly string[];
   /** See `survivesReset`. They are read only for a change. */
   readonly resetProofIds?: readonly string[];
   readonly foreignNames?: readonly ForeignName[];
@@ -251,6 +253,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> => {
   const exposed = fields.first('exposed');
   const exposedNames = fields.first('exposed-names');
   const resetProofIds = readIds(fields, 'reset-proof-containers');
+  const stoppedProxyIds = readIds(fields, 'stopped-proxy-containers');
   const unattached = readUnattached(fields);
   const dnsEntries = readDnsEntries(fields);
   const hasOddNames =
@@ -263,6 +266,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> => {
     stoppingIds: unlinked.map(({ id }) => id).filter((id) => !isConfirmed(id)),
     otherIds: readIds(fields, 'other-containers'),
     stoppedIds: readIds(fields, 'stopped-containers'),
+    ...(stoppedProxyIds.length > 0 && { stoppedProxyIds }),
     ...(resetProofIds.length > 0 && { resetProofIds }),
     ...(foreignNames.length > 0 && { foreignNames }),
     ...(exposed && { exposed: readAddresses(exposed) }),

@@ -79,7 +79,7 @@ const MAX_ALIASES = 3;
 const formatAttachment = (attachment: Attachment | null): string =>
   `${attachment?.method ?? NONE} ${attachment?.addresses.join() || NONE}`;
 
-function formatApplication(application: Application): string {
+export function formatApplication(application: Application): string {
   const { mark, name, role } = application;
   if (application.kind === 'unit') return `${mark} ${name} ${role}`;
   const { hasCheck, attachment, aliases } = application;
@@ -90,7 +90,7 @@ function formatApplication(application: Application): string {
 
 const parseRole = (word?: string): Role => (word === 'new' || word === 'job' ? word : 'service');
 
-function parseApplication(line: string, attached: readonly Container[]): readonly Application[] {
+export function parseApplication(line: string, attached: readonly Container[] = []): readonly Application[] {
   const [word, id = '', ...rest] = line.split(' ');
   const mark = MARKS.find((candidate) => candidate === word) ?? 'expected';
   if (isUnitName(id)) return [{ kind: 'unit', mark, name: id, role: parseRole(rest[0]) }];

@@ -10,6 +10,7 @@ import { additionsToSave, captureAdditions, namesAreKnown, planAdditions } from 
 import { noteRemovedNames } from './additions/removed-names.ts';
 import { additionsState, formatKept, NOT_CAPTURED_YET } from './additions/saved-additions.ts';
 import {
+  formatRunningContainers,
   formatUnitsToKeep,
   owedUnits,
   restoresUnits,
@@ -20,12 +21,16 @@ import {
 
 // What a host saves before it stops weave, so that it can bring that back by itself.
 
-/** Makes a stop save the units and the additions of these hosts, for the step that restores them. */
+/**
+ * Makes a stop save the units and the additions of these hosts, for the step that restores them. With `mayReboot` they
+ * also note their containers, in case that they return with another address, where this change can't follow.
+ */
 export function withRestoreDataOn(
   stop: Step,
   hosts: readonly HostConfig[],
   saved: SavedState,
   change: StoppingChange,
+  mayReboot: boolean,
 ): Step {
   const action = commandOf(stop);
   if (!action || hosts.length === 0) return stop;
@@ -48,9 +53,11 @@ export function withRestoreDataOn(
       named: new Set(additions?.names.flatMap(({ owner, holder }) => [owner, holder])),
       isRestart: command.name === unitRestart(host).name,
     };
-    const inner = hasUnits(context, on)
-      ? keepingUnits(host, formatUnitsToKeep(context, on, change, details), command)
-      : command;
+    const ran = mayReboot ? formatRunningContainers(context, on) : [];
+    const inner =
+      hasUnits(context, on) || ran.length > 0
+        ? keepingUnits(host, [...formatUnitsToKeep(context, on, change, details), ...ran], command)
+        : command;
     return additions ? keepingAdditions(host, formatKept(additions), inner) : inner;
   };
   const unsaved = ids.filter((id) => additionsState.read(saved, id).count === NOT_CAPTURED_YET);

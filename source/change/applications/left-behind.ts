@@ -55,7 +55,7 @@ function turnOf({ application }: Comparison): number {
 }
 
 /** Returns what brings back the containers of a host that ran before its stop, and that nothing else will start. */
-const revivalOf = (context: CheckContext, id: HostAddress): readonly ContainerAction[] =>
+export const revivalOf = (context: CheckContext, id: HostAddress): readonly ContainerAction[] =>
   compareOn(context, id)
     .toSorted((a, b) => turnOf(a) - turnOf(b))
     .flatMap((one) => actionsFor(context, one));
@@ -75,7 +75,7 @@ const noneIsLeftBehind = (id: HostAddress): Check =>
       }),
   );
 
-function reviveStep(host: HostConfig): Step {
+export function reviveStep(host: HostConfig): Step {
   const id = host.address;
   const command = (context: CheckContext) => {
     const actions = revivalOf(context, id);

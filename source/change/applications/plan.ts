@@ -15,7 +15,7 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../checks/check
 import { checkFact } from '../checks/facts.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
-import { type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
+import { block, type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
 import { applicationsOn } from '../checks/running.ts';
 import { hostAddresses } from '../steps/step.ts';
 import {
@@ -25,6 +25,7 @@ import {
   isRestart,
   leavingHosts,
   restartedHosts,
+  takesPeerOut,
 } from '../steps/turn.ts';
 import { listSome } from './additions/describe.ts';
 import { owedUnits, type StoppingChange } from './stopped-units.ts';
@@ -139,7 +140,12 @@ const OCCASIONS: Readonly<Record<Starter['when'], string>> = {
   always: 'at once',
 };
 
-function starterIssue(context: CheckContext, id: HostAddress, occasion: 'pause' | 'removal'): CheckIssue {
+function starterIssue(
+  context: CheckContext,
+  id: HostAddress,
+  occasion: 'pause' | 'removal',
+  level: typeof warn,
+): CheckIssue {
   const facts = applicationsOn(context, id);
   if (facts === undefined) return unitsGap(context, id);
   const starters = findStarters(facts, occasion);
@@ -162,22 +168,29 @@ function starterIssue(context: CheckContext, id: HostAddress, occasion: 'pause' 
   ];
   const result = occasion === 'pause' ? 'before the work is done' : 'after its removal';
   return withCommands(
-    warn(msg`Weave on ${hostRef(id)} would be started again ${result}, by ${names}. ${advice.join(' ')}`),
+    level(msg`Weave on ${hostRef(id)} would be started again ${result}, by ${names}. ${advice.join(' ')}`),
     id,
     commands,
   );
 }
 
-/** Warns of the units that would start a weave which these steps leave stopped, for a while or for good. */
-const nothingStartsWeave = (paused: readonly HostAddress[], leaving: readonly HostAddress[]): Check =>
+/**
+ * Checks that no unit would start a weave which these steps leave stopped, for a while or for good. Only a person knows
+ * whether their work minds that, and the reset of an `urgent` host must not wait.
+ */
+const nothingStartsWeave = (
+  paused: readonly HostAddress[],
+  leaving: readonly HostAddress[],
+  urgent: readonly HostAddress[],
+): Check =>
   checkOn(
     readsOn([...paused, ...leaving], 'applications'),
     'starters',
     'No other unit starts weave while it is to be stopped',
     (context) =>
       mergeVarying([
-        ...paused.map((id) => starterIssue(context, id, 'pause')),
-        ...leaving.map((id) => starterIssue(context, id, 'removal')),
+        ...paused.map((id) => starterIssue(context, id, 'pause', warn)),
+        ...leaving.map((id) => starterIssue(context, id, 'removal', urgent.includes(id) ? warn : block)),
       ]),
   );
 
@@ -186,8 +199,9 @@ export function applicationChecks(change: ChangeScope): readonly Check[] {
   const { turns, hosts } = change;
   const [restarted, leaving] = [restartedHosts(turns), leavingHosts(turns)];
   const paused = hostsOfTurns(turns, (turn) => isRestart(turn) && !finishesAlone(turn));
+  const urgent = hostsOfTurns(turns, (turn) => !takesPeerOut(turn));
   return [
     ...(restarted.length > 0 ? [unitsComeBack(hosts, restarted, change)] : []),
-    ...(paused.length + leaving.length > 0 ? [nothingStartsWeave(paused, leaving)] : []),
+    ...(paused.length + leaving.length > 0 ? [nothingStartsWeave(paused, leaving, urgent)] : []),
   ];
 }

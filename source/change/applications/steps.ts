@@ -32,7 +32,7 @@ const hostsToRestore = (ids: readonly HostAddress[], { hosts, saved }: ChangeSco
 export const restoredHosts = (turn: Turn, change: ChangeScope): readonly HostConfig[] =>
   isRestart(turn) ? hostsToRestore(turnHosts(turn), change) : [];
 
-function presentPeers({ hosts, saved }: ChangeScope): readonly HostAddress[] {
+export function presentPeers({ hosts, saved }: ChangeScope): readonly HostAddress[] {
   const { absentPeers = [] } = changeState.read(saved);
   return hostAddresses(hosts).filter((id) => !absentPeers.includes(id));
 }
@@ -73,7 +73,7 @@ export function withRestoreData(stop: Step, turn: Turn, change: ChangeScope): St
   const stoppedBefore = restartedHosts(turns.slice(0, positionOf(turn, change)));
   const ids = stepHosts(stop).filter((id) => !stoppedBefore.includes(id) || needsRestore(saved, id));
   const keeping = hosts.filter(({ address }) => ids.includes(address));
-  return withRestoreDataOn(stop, keeping, saved, change);
+  return withRestoreDataOn(stop, keeping, saved, change, isMaintenance(turn));
 }
 
 /** Returns the restore that follows the start of a turn, in the group of that start. */
@@ -91,7 +91,11 @@ export function restoreAfter(turn: Turn, change: ChangeScope): Step | undefined 
 }
 
 /** Returns another restore for each of these hosts that has names whose containers were not back at the first. */
-const repeatedRestores = (name: string, hosts: readonly HostConfig[], change: ChangeScope): readonly Step[] =>
+export const repeatedRestores = (
+  name: string,
+  hosts: readonly HostConfig[],
+  change: ChangeScope,
+): readonly Step[] =>
   hosts
     .filter(({ address }) => additionsState.read(change.saved, address).isWaiting)
     .map((host) =>

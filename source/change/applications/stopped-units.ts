@@ -13,8 +13,10 @@ import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { applicationsOn, containerStatesOn, readingTime, unitOn } from '../checks/running.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
-import { expectedUnits } from './baseline.ts';
+import { expectedUnits, formatApplication, isContainer } from './baseline.ts';
 import { unitFault } from './health.ts';
+import { listApplications } from './list.ts';
+import { workloadOn } from './workload.ts';
 
 // The host notes in a file which units its stop of weave takes down, and starts them from there. So it needs no console
 // for that, and a later change can finish the work of one that was given up.
@@ -84,6 +86,15 @@ export const unitsToRestore = (
   inStartOrder([...candidatesOn(context, id).filter(isUp), ...owedUnits(context, id, change)]).map(
     ({ name }) => name,
   );
+
+/** Returns the lines by which a host remembers the containers that a reboot may leave stopped or detached. */
+export function formatRunningContainers(context: CheckContext, id: HostAddress): readonly string[] {
+  const workload = workloadOn(context, id);
+  const lines = listApplications(workload)
+    .filter((one) => isContainer(one) && one.unit === null && one.role !== 'job')
+    .map((one) => `ran ${formatApplication(one)}`);
+  return lines.length > 0 ? [`ran-at ${Math.round(workload.now)}`, ...lines] : [];
+}
 
 type StopDetails = {
   /** The ids of the containers that added names lead to. */

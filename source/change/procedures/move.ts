@@ -4,6 +4,7 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import { portSuffix } from '../../host/address.ts';
 import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
 import { weaveConnect, weaveForget } from '../../remote/weave.ts';
+import { leftoverSteps, withLeftoversPlanned } from '../applications/left-by-change.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import { type CheckContext, onlyInPlan } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
@@ -22,9 +23,11 @@ import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
 import { captureDebt, debtSteps } from '../hooks/earlier-debt.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
+import type { SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { replaceInPeerListStep } from '../steps/correct-peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } from '../steps/step.ts';
+import type { ChangeScope } from '../steps/turn.ts';
 import { undoByHand } from '../steps/undo.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
 
@@ -101,6 +104,14 @@ const buildChecklist = ({
   const hosts = [...otherHosts, host];
   const others = hostAddresses(otherHosts);
   const moved = { ...params, others };
+  const scopeOf = (saved: SavedState): ChangeScope => ({
+    kind: KIND,
+    id: runId,
+    hosts,
+    saved,
+    isWayBack: false,
+    turns: [],
+  });
   return {
     title: `Move ${from} to the new address ${to}`,
     about: [
@@ -114,21 +125,26 @@ const buildChecklist = ({
     hosts,
     ...(changesConfig && { addressChange: { from, to } }),
     steps: (saved) => [
-      preCheck({
-        why: 'The same peer must answer at the new address, and the others must reach it there.',
-        preconditions: [
-          isSamePeer(moved),
-          hasNewAddress(moved),
-          ...warnOfAbsentPeers(others, () => 'Run this move again when it is back.'),
-          peersComeFromFile([...others, id], { isComplete: false }),
-          onlyInPlan(reachesRunningPeers(others, [id], () => to)),
-        ],
-        expects: { hosts: others, answer: 'weave' },
-        saveState: (context) => captureDebt(context, id),
-      }),
+      withLeftoversPlanned(
+        preCheck({
+          why: 'The same peer must answer at the new address, and the others must reach it there.',
+          preconditions: [
+            isSamePeer(moved),
+            hasNewAddress(moved),
+            ...warnOfAbsentPeers(others, () => 'Run this move again when it is back.'),
+            peersComeFromFile([...others, id], { isComplete: false }),
+            onlyInPlan(reachesRunningPeers(others, [id], () => to)),
+          ],
+          expects: { hosts: others, answer: 'weave' },
+          saveState: (context) => captureDebt(context, id),
+        }),
+        id,
+        scopeOf(saved),
+      ),
       ...hosts.map((peer) => replaceInPeerListStep(runId, peer, params)),
       ...hosts.flatMap((peer) => redialSteps(peer, moved)),
-      ...debtSteps(id, { kind: KIND, id: runId, hosts, saved, isWayBack: false, turns: [] }),
+      ...leftoverSteps(id, scopeOf(saved)),
+      ...debtSteps(id, scopeOf(saved)),
       finalCheck({
         preconditions: [
           unlessOnlyPeer(others, linkedWithAllPeers(id, others)),

@@ -23,6 +23,8 @@ export type KeptUnits = {
   readonly started: readonly string[];
   /** The containers that had added names. */
   readonly containers: readonly ContainerRef[];
+  /** When a maintenance stopped weave, and the lines of a baseline for the containers that ran then. */
+  readonly ran?: { readonly at: number; readonly lines: readonly string[] };
 };
 
 /** Weave's unit and those around it. */
@@ -52,7 +54,11 @@ function parseKeptUnits(lines: readonly string[]): KeptUnits {
     rows(kind)
       .map(([, name = '']) => name)
       .filter(isUnitName);
+  const ranAt = parseInteger(rows('ran-at')[0]?.[1]);
   return {
+    ...(ranAt !== null && {
+      ran: { at: ranAt, lines: rows('ran').map((words) => words.slice(1).join(' ')) },
+    }),
     change: rows('change')[0]?.[1] ?? null,
     stopped: units('stopped'),
     started: units('started'),

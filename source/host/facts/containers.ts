@@ -40,7 +40,7 @@ export const containers = defineFact({
     'foreign-name': columns(owner, addresses, names),
     exposed: columns(addresses),
     ...allOf(
-      'new-containers unallocated-containers unlinked-confirmed possible-sidecar other-containers stopped-containers reset-proof-containers',
+      'new-containers unallocated-containers unlinked-confirmed possible-sidecar other-containers stopped-containers stopped-proxy-containers reset-proof-containers',
       eachWord(id),
     ),
     ...allOf(

@@ -225,6 +225,23 @@ describe('containers', () => {
     },
   );
 
+  it.each([
+    [
+      'are named if they are stopped, and a reset breaks them',
+      [],
+      /^warn: These stopped .* on h2 can never start again after the reset: c\./,
+    ],
+    ['are not named if they are stopped, and outlive a reset', [c.id], /^pass/],
+  ])('%s', (_, resetProofIds, text) => {
+    const stopped = {
+      stoppedProxyIds: [c.id],
+      unattached: [{ ...c, state: 'stopped' as const }],
+      resetProofIds,
+    };
+    const context = healthy({ hosts: { h2: on([], stopped) } });
+    expect(said('preflight', 'containers', context, changeOf('remove-peer', five, 'h2'))).toMatch(text);
+  });
+
   it('are counted first, however many there are', () => {
     const many = Array.from({ length: 1024 }, (_, at) => container(`c${at}`, { method: 'attach' }));
     expect(

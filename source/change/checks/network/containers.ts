@@ -104,6 +104,19 @@ function describeUnstartable(context: CheckContext, hosts: readonly HostAddress[
     : '';
 }
 
+/** A stopped container loses no network, but one of the proxy loses its entry point like a running one. */
+const lossOfStopped: ContainerRisk = (context, hosts) => {
+  const broken = hosts.flatMap((host) => {
+    const listing = knownValue(lookUpHost(context, host).facts?.containers);
+    return (listing?.stoppedProxyIds ?? [])
+      .filter((id) => !survivesReset(listing, id))
+      .map((id) => ({ host, name: listing?.unattached?.find((one) => one.id === id)?.name ?? id }));
+  });
+  if (broken.length === 0) return null;
+  const owners = listHosts([...new Set(broken.map(({ host }) => host))]);
+  return msg`These stopped containers of weave's proxy on ${owners} can never start again after the reset: ${listSome(broken.map(({ name }) => name))}. Recreate any that you still need.`;
+};
+
 export const lossByResettingUnit: ContainerRisk = (context, hosts) => {
   const resetting = hosts.filter((id) => unitResetsWeave(context, id));
   const loss = describeLoss(context, resetting);
@@ -140,5 +153,8 @@ export const warnOfContainersAtRestart = (
 export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =>
   withReads(
     readsOn(ids, 'placement'),
-    containerCheck(ids, msg`No container on ${listHosts(ids)} loses its network`, () => true, [lossByReset]),
+    containerCheck(ids, msg`No container on ${listHosts(ids)} loses its network`, () => true, [
+      lossByReset,
+      lossOfStopped,
+    ]),
   );

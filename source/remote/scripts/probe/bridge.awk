@@ -25,6 +25,7 @@
 #              other-containers ID...                    they run without weave
 #              possible-sidecar ID                       one of those, whose network namespace could not be read
 #              stopped-containers ID...
+#              stopped-proxy-containers ID...            those of them that weave's proxy has created
 #              reset-proof-containers ID...              for a change: they mount the proxy's /w as a volume
 #              dns-upstream - ADDRESS...                 the servers to which weaveDNS forwards
 #              unlisted-containers COUNT                 the attached ones beyond the first 1024
@@ -207,6 +208,7 @@ END {
   if (attached > MAX_PORTS) print "= unlisted-containers", attached - MAX_PORTS
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
+  if (stopped_of_proxy != "") print "= stopped-proxy-containers" stopped_of_proxy
   if (reset_proof != "") print "= reset-proof-containers" reset_proof
   if (has_unlisted_names) print "= unlisted-names yes"
   if ("weave:expose" in names) print "= exposed-names", names["weave:expose"]

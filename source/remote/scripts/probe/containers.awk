@@ -33,15 +33,18 @@ function is_on_plugin_network(  count, network) {
 # Reads a line of `docker ps` about a container that doesn't run.
 # The line is `ID NAMES "COMMAND" STATUS on=NETWORKS`.
 # bridge.awk prints the `stopped_` tables and `maybe_failed` at its end.
-function read_stopped(name,  is_created, uses_plugin) {
+function read_stopped(name,  is_created, uses_plugin, uses_proxy) {
   if (name == router "db") has_data_container = 1
   is_created = $0 ~ /" Created[^"]*$/
   uses_plugin = is_on_plugin_network()
   stopped_id[++stopped_total] = $1
   stopped_name[$1] = name
   stopped_state[$1] = is_created && uses_plugin ? "created" : "stopped"
-  # Note up to 50 containers on weave whose start may have failed. Weave's proxy puts /w/w before the command.
-  if (!uses_plugin && $3 !~ /^"\/w\/w/) return
+  # Weave's proxy puts /w/w before the command.
+  uses_proxy = $3 ~ /^"\/w\/w/
+  if (uses_proxy && length(stopped_of_proxy) < 13 * MAX_IDS) stopped_of_proxy = stopped_of_proxy " " $1
+  # Note up to 50 containers on weave whose start may have failed.
+  if (!uses_plugin && !uses_proxy) return
   # After a failed start, a container is either still `Created`, or has the exit code 126, 127, 128 or 255.
   if (!is_created && $0 !~ /" Exited \((12[678]|255)\)/) return
   if (++maybe_failed_count <= 50) maybe_failed = maybe_failed " " $1
