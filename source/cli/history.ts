@@ -10,11 +10,14 @@ import {
   type JournalHeading,
   journalFolder,
   loadJournal,
+  loadOutline,
   openJournal,
   readHeadings,
 } from '../disk/journal.ts';
-import { changeDocument, type HistoryDocument } from '../findings/json/history-document.ts';
+import { auditedDocument, changeDocument, type HistoryDocument } from '../findings/json/history-document.ts';
+import type { AuditedChange } from '../findings/timeline/audited-changes.ts';
 import { askPeers, noEvidence } from './change/ask-peers.ts';
+import { askTeamClusters, type TeamCluster } from './change/team-changes.ts';
 import { configuredEntries, typedOptions } from './cluster/cluster-argument.ts';
 import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
@@ -46,7 +49,7 @@ const addScopeOptions = (command: Command): Command =>
 /** Registers `history` and `history show`, which print the logs of past changes. */
 export const historyCommand = ({ program, start }: CommandLine): void => {
   const history = addScopeOptions(program.command('history'))
-    .description('list past changes that were made from this machine')
+    .description('list past changes, also those of your colleagues')
     .argument('[CLUSTER]', 'only the changes of this cluster')
     .option('--json', 'as JSON (schema/history.schema.json)')
     .action((target: string | undefined, options: Options) => start(listChanges, { ...options, target }));
@@ -122,9 +125,9 @@ const logRelease = (run: string, record: ChangeRecord, note: NonNullable<ChangeR
 
 /**
  * Returns a function that completes the local record of the change with the id `run` by what the peers know: a
- * colleague may have resumed or ended it since. It asks each cluster once.
+ * colleague may have resumed or ended it since. It asks each cluster once, and none of `asked` again.
  */
-const createReconciler = ({ local, config }: Options) => {
+const createReconciler = ({ local, config }: Options, asked: readonly TeamCluster[] = []) => {
   const evidenceByCluster = new Map<string, Promise<ChangeEvidence>>();
   return async (
     run: string,
@@ -133,9 +136,13 @@ const createReconciler = ({ local, config }: Options) => {
   ): Promise<ChangeRecord> => {
     if (local || !shouldAsk) return reconcileRecord(record, noEvidence);
     const key = `${record.opened.cluster} ${record.opened.clusterOptions}`;
-    const answer = evidenceByCluster.get(key) ?? askPeers(record.opened, config);
-    evidenceByCluster.set(key, answer);
-    const evidence = await answer;
+    const askOnce = () => {
+      const answer = evidenceByCluster.get(key) ?? askPeers(record.opened, config);
+      evidenceByCluster.set(key, answer);
+      return answer;
+    };
+    const known = asked.find(({ changes }) => changes.has(record.opened.lock));
+    const evidence = known?.evidence ?? (await askOnce());
     const note = record.release ? undefined : findRelease(record, evidence);
     // A log that can't be written only means that the peers are asked again.
     if (note !== undefined) attempt(() => logRelease(run, record, note));
@@ -146,29 +153,69 @@ const createReconciler = ({ local, config }: Options) => {
 /** Whether the log stops before the end of its change, and doesn't say that somebody else has ended it. */
 const hasUnknownEnd = (record: ChangeRecord): boolean => endsEarly(record) && record.release === undefined;
 
+/** A change in the list: one with a log on this machine, or one that only the peers know. */
+type Listed = JournalHeading | { readonly began: string; readonly audited: AuditedChange };
+
+/** Returns the changes to list, newest first. A log whose change the peers know is in scope, whatever it calls the cluster. */
+function mergeChanges(
+  headings: readonly JournalHeading[],
+  scope: Scope,
+  clusters: readonly TeamCluster[],
+): readonly Listed[] {
+  const inScope = new Set(selectLogs(headings, scope));
+  const logs = headings.filter(
+    (log) => inScope.has(log) || clusters.some(({ changes }) => changes.has(log.lock)),
+  );
+  const logged = new Set(logs.map(({ lock }) => lock));
+  // A config may have one cluster under two names.
+  const audited = new Map(clusters.flatMap(({ changes }) => [...changes]));
+  const others = [...audited.values()].filter(({ id }) => !logged.has(id));
+  return [...logs, ...others.map((change) => ({ began: change.startedAt, audited: change }))]
+    .sort((a, b) => Number(a.began > b.began) - Number(a.began < b.began))
+    .toReversed();
+}
+
 const listChanges = async (options: Options): Promise<number> => {
-  const reconcile = createReconciler(options);
   const folder = journalFolder();
   const headings = readHeadings(folder);
   const scope = checkedScope(options, headings);
-  const logs = selectLogs(headings, scope);
+  const clusters = options.local ? [] : await askTeamClusters(scope);
+  const reconcile = createReconciler(options, clusters);
+  const listed = mergeChanges(headings, scope, clusters);
   const document: HistoryDocument = { schema: 1, changes: [], unreadable: [] };
-  if (logs.length === 0 && !options.json) print(noChangeText(scope, headings));
-  for (const { run } of logs) {
-    // The pipe was closed, as in `history | head`.
-    if (process.stdout.errored) break;
-    const { entries = [], problems = [] } = loadJournal(folder, run) ?? {};
-    const [problem] = problems;
+
+  const listLogged = async (log: JournalHeading) => {
+    const { run } = log;
+    const { entries = [], problems = [] } =
+      loadOutline(folder, log, { withPeople: options.json === true }) ?? {};
     const localRecord = buildChangeRecord(entries);
     const record =
       localRecord && (await reconcile(run, localRecord, { shouldAsk: hasUnknownEnd(localRecord) }));
-    if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
+    if (problems.length > 0) process.stderr.write(`weave-console: ${problems[0]}.\n`);
     if (!options.json) print(changeLine(run, record));
     else if (record === null) document.unreadable.push(run);
     else document.changes.push(changeDocument(run, record));
+  };
+
+  if (listed.length === 0 && !options.json) print(noChangeText(scope, headings));
+  for (const change of listed) {
+    // The pipe was closed, as in `history | head`.
+    if (process.stdout.errored) break;
+    if ('run' in change) await listLogged(change);
+    else if (options.json) document.changes.push(auditedDocument(change.audited));
+    else print(auditedLine(change.audited));
   }
   if (options.json) print(JSON.stringify(document, null, 2));
   return exitCode.done;
+};
+
+const auditedLine = ({ id, startedAt, cluster, title, result, reason, people }: AuditedChange): string => {
+  const by = people.join(', resumed by ');
+  const logs = by && `  By ${by}, whose ${people.length > 1 ? 'logs have' : 'log has'} the details.`;
+  return clean(
+    `${id}  ${formatIsoMinute(startedAt)}  ${cluster}  ${title}: ${result}${reason && `  (${reason})`}${logs}`,
+    1000,
+  );
 };
 
 const changeLine = (run: string, record: ChangeRecord | null): string => {
@@ -195,7 +242,9 @@ const findChange = (id: string, options: Options, headings: readonly JournalHead
   const found = headings.map(({ run }) => run).filter((run) => run.startsWith(id));
   const [run] = found;
   if (run === undefined)
-    throw new UsageProblem(`There is no change "${clean(id, 80)}". To list all: weave-console history`);
+    throw new UsageProblem(
+      `This machine has no log of a change "${clean(id, 80)}". To list all changes, and who has their logs: weave-console history`,
+    );
   if (found.length > 1)
     throw new UsageProblem(
       `${plural(found.length, 'change')} begin with "${clean(id, 80)}": ${listNames(found)}. Type more of the id.`,

@@ -75,14 +75,20 @@ export type JournalHeading = {
   readonly began: string;
   readonly cluster: string | null;
   readonly isDemo: boolean;
+  /** The id under which the audit log of the peers knows the change. */
+  readonly lock: string;
+  readonly firstLine: string;
 };
 
-/** Reads the first line of a log. Empty if it can't be read. */
-const firstLine = (path: string): string => {
-  // Enough for a first line that lists 1,000 members.
-  const head = attempt(() => readEnd(path, fileLimits.log, 'start', 32_768)) ?? Buffer.of();
-  const end = head.indexOf('\n');
-  return head.toString('utf8', 0, end < 0 ? head.length : end);
+/** Reads the first or the last line of a log. Empty if it can't be read, or is longer than one that lists 1,000 members. */
+const outerLine = (path: string, end: 'start' | 'end'): string => {
+  for (const length of [4_000, 32_768]) {
+    const bytes = attempt(() => readEnd(path, fileLimits.log, end, length)) ?? Buffer.of();
+    const cut = end === 'start' ? bytes.indexOf('\n') : bytes.lastIndexOf('\n', -2);
+    if (cut >= 0) return end === 'start' ? bytes.toString('utf8', 0, cut) : bytes.toString('utf8', cut + 1);
+    if (bytes.length < length) return bytes.toString();
+  }
+  return '';
 };
 
 /** Returns the ids of the changes that have a log in this folder. */
@@ -108,10 +114,18 @@ const listIds = (folder: string): readonly string[] => {
 export const readHeadings = (folder: string): readonly JournalHeading[] => {
   return listIds(folder)
     .map((run) => {
-      const first = tryParseJson(firstLine(journalPath(folder, run)));
-      const { at, cluster, demo }: Record<string, unknown> = Object(first);
+      const firstLine = outerLine(journalPath(folder, run), 'start');
+      const first = tryParseJson(firstLine);
+      const { at, cluster, demo, lock }: Record<string, unknown> = Object(first);
       const began = typeof at === 'string' ? at : timeInUniqueId(run);
-      return { run, began, cluster: typeof cluster === 'string' ? cluster : null, isDemo: demo === true };
+      return {
+        run,
+        began,
+        cluster: typeof cluster === 'string' ? cluster : null,
+        isDemo: demo === true,
+        lock: typeof lock === 'string' ? lock : run,
+        firstLine,
+      };
     })
     .sort((a, b) => (`${a.began} ${a.run}` < `${b.began} ${b.run}` ? -1 : 1));
 };
@@ -134,6 +148,39 @@ export const loadJournal = (folder: string, run: string): ParsedJournal | null =
   if (text === null) return null;
   const { entries, problems } = parseJournal(text);
   return { entries, problems: problems.map((problem) => `${path}:${problem}`) };
+};
+
+/** Returns the lines between the first and the last one that have one of these texts, by the order of the texts. */
+const innerLinesWith = (path: string, texts: readonly string[]): readonly string[] => {
+  const bytes = attempt(() => readBytes(path, fileLimits.log)) ?? Buffer.of();
+  const inner = bytes.subarray(bytes.indexOf('\n'), bytes.lastIndexOf('\n', -2) + 1);
+  return texts.flatMap((text) => {
+    const lines: string[] = [];
+    for (let at = inner.indexOf(text); at >= 0; ) {
+      const end = inner.indexOf('\n', at);
+      lines.push(inner.toString('utf8', inner.lastIndexOf('\n', at) + 1, end));
+      at = inner.indexOf(text, end);
+    }
+    return lines;
+  });
+};
+
+/**
+ * Reads what a list of changes needs of a log. Of a finished change that is the first and the last entry, and
+ * `withPeople` also the resumes and the names of hosts. Any other log is read whole, like by `loadJournal`.
+ */
+export const loadOutline = (
+  folder: string,
+  { run, firstLine }: JournalHeading,
+  { withPeople }: { readonly withPeople: boolean },
+): ParsedJournal | null => {
+  const path = journalPath(folder, run);
+  const [first, last] = parseJournal(`${firstLine}\n${outerLine(path, 'end')}`).entries;
+  const isFinished = last?.kind === 'closed' && last.how === 'finished' && last.title !== undefined;
+  if (first?.kind !== 'opened' || !isFinished) return loadJournal(folder, run);
+  const wanted = ['"kind":"opened"', ...(last.notChecked ? ['"names":{'] : [])];
+  const inner = withPeople ? parseJournal(innerLinesWith(path, wanted).join('\n')).entries : [];
+  return { entries: [first, ...inner, last], problems: [] };
 };
 
 /** Returns the entries of the newest log of a cluster. Empty if there is none, or if the logs can't be read. */

@@ -184,9 +184,7 @@ export function readHistory(
   const fields = new ProbeFields(lines.slice(begin + 1, end));
   const why = fields.why('change');
   const changes =
-    why === undefined
-      ? knownFact(fields.all('change').slice(-MAX_LINES))
-      : unknownFact(describeReason('history', why));
+    why === undefined ? knownFact(fields.all('change')) : unknownFact(describeReason('history', why));
   return {
     ...(parts.includes('past') && { past: readPast(fields, moment) }),
     ...(parts.includes('unit') && { unit: readUnit(fields, moment) }),

@@ -26,6 +26,15 @@ export const readHistoryCommand = (
   return reads('history', scripts.history, args, 30_000, privilege(peer, hasSudo));
 };
 
+/** How much of the audit log `history` reads: about 1,000 changes. With its prefixes it fits `MAX_LOG_BYTES`. */
+const WHOLE_AUDIT = { audit_bytes: '900000', audit_lines: '5000' };
+
+/** Builds the command that reads the audit log far back, and not only as far as the timeline needs it. */
+export const readAuditCommand = (peer: HostConfig, hasSudo: boolean): Command<'reads'> => ({
+  ...readHistoryCommand(peer, ['changes'], hasSudo),
+  variables: WHOLE_AUDIT,
+});
+
 /** How many lines of weave's log are searched. Weave keeps logging its attempts to reach a dead peer. */
 const LINK_LOG_LINES = 50_000;
 

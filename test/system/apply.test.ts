@@ -6,6 +6,7 @@ import type { PlanDocument } from '../../source/change/review/plan-schema.ts';
 import type { DemoOptions } from '../../source/demo/cluster.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
 import { formatPlan, withChecksum } from '../../source/disk/plan-file.ts';
+import { historySchema } from '../../source/findings/json/history-document.ts';
 import { append, changeExamples, PASSWORD } from '../support/change/change-examples.ts';
 import { boxOf, walk } from '../support/change/change-journey.ts';
 import type { Site } from '../support/change/change-site.ts';
@@ -86,7 +87,7 @@ describe('a saved plan', () => {
   });
 
   it('runs to its end with its checksum in the record, and then other plans name the new peer', async () => {
-    const { plan, apply, check, asBen, file } = await openReview();
+    const { plan, apply, check, asBen, file, site, inFolder } = await openReview();
     const other = await plan('restart --all');
     const { checksum } = await plan('add h4');
     const screen = apply();
@@ -95,6 +96,26 @@ describe('a saved plan', () => {
     screen.type('q');
     expect(await screen.ended).toBe(0);
     expect((await asBen('history', 'show', 'last', '--demo')).stdout).toContain(checksum);
+    // Anna has no log of it.
+    const history = async (...args: string[]) =>
+      (
+        await runCli(['history', ...args, '--config', site.demo.configFile], {
+          XDG_STATE_HOME: inFolder('anna'),
+        })
+      ).stdout;
+    const [own = '', ...older] = (await asBen('history')).stdout.split('\n');
+    const [listed, ...same] = (await history()).split('\n');
+    expect(own).toMatch(/ Add h4 .*: done$/);
+    expect(listed?.replace(/ \S+@\S+,/, ' BEN,')).toMatch(
+      new RegExp(`^${own.split(' ')[0]} .* Add h4: done {2}By BEN, whose log has the details\\.$`),
+    );
+    expect(same).toEqual(older);
+    expect(historySchema.parse(JSON.parse(await history('--json'))).changes[0]).toMatchObject({
+      procedure: 'add-peer',
+      end: 'finished',
+      hasLog: false,
+    });
+    expect(await history('--local')).toBe('No change was made from this machine yet.\n');
     writeFileSync(file, formatPlan(other));
     expect(await check()).toMatchObject({ code: 3, stdout: expect.stringContaining('New peer: h4') });
   });

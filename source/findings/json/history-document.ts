@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { clean } from '../../base/text/clean.ts';
 import type { ChangeRecord } from '../../change/history/record.ts';
+import type { AuditedChange } from '../timeline/audited-changes.ts';
 
 const change = z.object({
-  id: z.string().describe('As `history show` takes it'),
+  id: z.string().describe('As `history show` takes it, on a machine that has its log'),
   cluster: z.string(),
   procedure: z.string().describe('The kind of change, such as add-peer'),
   target: z.string().nullable().describe('The host that it is about; null for the whole cluster'),
@@ -24,6 +25,12 @@ const change = z.object({
   people: z.array(z.string()).describe('Who started and resumed it, as USER@HOST'),
   reason: z.string(),
   plan: z.string().nullable().describe('The checksum of the plan file that `apply` ran'),
+  hasLog: z
+    .boolean()
+    .optional()
+    .describe(
+      "False if only the peers' audit log knows the change. The logs of `people` then have the details",
+    ),
 });
 
 /**
@@ -57,4 +64,18 @@ export const changeDocument = (id: string, record: ChangeRecord): HistoryDocumen
   people: record.people.map((person) => clean(person)),
   reason: clean(record.opened.reason),
   plan: record.opened.plan === undefined ? null : clean(record.opened.plan),
+  hasLog: true,
 });
+
+/** Returns a change of which this machine has no log as `history --json` lists it. */
+export const auditedDocument = (audited: AuditedChange): HistoryDocument['changes'][number] => {
+  const { problem, lastNoteAt, people, ...same } = audited;
+  return {
+    ...same,
+    problems: problem ?? null,
+    lastEntryAt: lastNoteAt,
+    people: [...people],
+    plan: null,
+    hasLog: false,
+  };
+};

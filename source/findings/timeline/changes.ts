@@ -75,7 +75,7 @@ function lockClockSkew({ peers }: ClusterView): number {
 }
 
 /** Returns the title of a change, with the names of its hosts in place of their addresses. */
-function titleOf(view: ClusterView, notes: Group<LockNote>): string {
+export function titleOf(view: ClusterView, notes: Group<LockNote>): string {
   const [{ procedure, target, newHosts }] = notes;
   const recorded = notes.findLast(({ title }) => title)?.title;
   const nameOf = (id: string) => hostDisplayName(view, id);
@@ -91,10 +91,10 @@ type Outcome = Pick<Entry, 'severity' | 'text'> & { readonly isFinished?: true }
  * Says how a change ended or where it stands, by the notes of whoever held the lock last.
  * Nothing is called done without proof.
  */
-function outcomeOf(
+export function outcomeOf(
   lastEpochNotes: readonly LockNote[],
   last: LockNote,
-  { lock, runningHere }: ChangeSources,
+  { lock, runningHere }: Pick<ChangeSources, 'lock' | 'runningHere'>,
 ): Outcome {
   const releases = lastEpochNotes.filter(({ did }) => did === 'released');
   if (last.procedure === FORCE_UNLOCK && releases.length > 0)

@@ -3,7 +3,7 @@
 # Arguments: unit, state folder, the file /proc/uptime, and a list of the parts to read:
 #              past     earlier boots, and when weave lost and found other peers
 #              unit     what systemd did with weave's unit
-#              changes  the end of `lock.log`
+#              changes  the end of `lock.log`; the console may set $audit_bytes and $audit_lines for more of it
 #            Last comes the name of weave's container, if it has another than `weave`.
 # Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a part is unknown. Every line of
 #            remote content gets its `= FIELD ` here, so it can't pass for another field.
@@ -64,7 +64,7 @@ emit_journal() {
 emit_changes() {
   [ -e "$state" ] || [ -L "$state" ] || return
   is_safe "$state" || { echo "! change $why"; return; }
-  [ ! -e "$state/lock.log" ] || tail -c 65536 -- "$state/lock.log" | tail -n 100 | emit_lines change
+  [ ! -e "$state/lock.log" ] || tail -c "${audit_bytes:-65536}" -- "$state/lock.log" | tail -n "${audit_lines:-100}" | emit_lines change
 }
 
 printf '\n%s\n' 'weave-console-history 1'

@@ -1,4 +1,4 @@
-import { MAX_COMMAND_BYTES } from '../../base/limits.ts';
+import { MAX_COMMAND_BYTES, MAX_LOG_BYTES } from '../../base/limits.ts';
 import { createQueue } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
@@ -8,7 +8,7 @@ import { currentReading, type FactsReading, type HostState } from '../../host/ho
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchVariable } from '../../host/startup/startup.ts';
 import type { RemoteShell } from '../../ports.ts';
-import { readHistoryCommand } from '../../remote/history.ts';
+import { readAuditCommand, readHistoryCommand } from '../../remote/history.ts';
 import { createFileWatch } from './file-watch.ts';
 
 // A host's history feeds the timeline. It has parts that are read separately, each when its key (`partKeys`) changes.
@@ -35,6 +35,18 @@ export function createHistoryReader(shellOf: (id: HostAddress) => RemoteShell, c
     const history = readHistory(outcome.stdout, parts, { wall: clock.wall(), skew, facts });
     return history ?? { problem: 'its answer was not complete' };
   };
+}
+
+/** Reads the audit log of a host far back; null if the host gave no whole answer. */
+export async function readAuditLog(
+  shell: RemoteShell,
+  peer: HostConfig,
+  { facts, skew }: FactsReading,
+  clock: Clock,
+): Promise<HostHistory['changes'] | null> {
+  const outcome = await shell.read(readAuditCommand(peer, facts.sudo === true), { maxBytes: MAX_LOG_BYTES });
+  if ('why' in outcome) return null;
+  return readHistory(outcome.stdout, ['changes'], { wall: clock.wall(), skew, facts })?.changes ?? null;
 }
 
 /** How many hosts are read at once. */

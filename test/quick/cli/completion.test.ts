@@ -14,7 +14,14 @@ const entry = (name: string, ...addresses: string[]) => ({
   name,
   config: { hosts: addresses.map((address) => ({ address })) },
 });
-const log = (run: string, cluster: string, isDemo = false) => ({ run, cluster, isDemo, began: '' });
+const log = (run: string, cluster: string, isDemo = false) => ({
+  run,
+  cluster,
+  isDemo,
+  began: '',
+  lock: run,
+  firstLine: '',
+});
 const local: LocalNames = {
   clusters: (config) =>
     config === 'one.json'

@@ -75,6 +75,43 @@ it('lists changes as JSON, without control characters', async () => {
   });
 });
 
+it('lists a finished change without its steps, and still with everybody who has worked on it', async () => {
+  vi.stubEnv('XDG_STATE_HOME', join(home.path, 'finished'));
+  mkdirSync(journalFolder(), { recursive: true });
+  const [opened] = loadJournal(logs, 'bbb')?.entries ?? [];
+  const stamp = { at: opened?.at, run: 'bbb' };
+  const entries = [
+    opened,
+    { ...stamp, kind: 'arrived', step: 'stop', notes: {}, names: { '10.0.0.1': 'web' } },
+    { ...opened, how: 'resumed', who: 'ben' },
+    {
+      ...stamp,
+      kind: 'closed',
+      how: 'finished',
+      title: 'Restart h1',
+      notChecked: ['10.0.0.1 was not read.'],
+    },
+  ];
+  writeFileSync(
+    join(journalFolder(), 'bbb.jsonl'),
+    entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''),
+  );
+  expect((await runMain('history')).stdout).toBe('bbb  2026-11-02 10:00  stage  Restart h1: done\n');
+  expect(JSON.parse((await runMain('history', '--json')).stdout).changes).toMatchObject([
+    { people: ['ops@desk', 'ben@desk'], notChecked: ['web was not read.'], hasLog: true },
+  ]);
+});
+
+it("lists this machine's changes although the config is wrong, and says what is missing", async () => {
+  const config = join(home.path, 'wrong.json');
+  writeFileSync(config, JSON.stringify({ schema: 1, clusters: { prod: { hosts: [] } } }));
+  expect(await runMain('history', 'prod', '--config', config)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^aaa /),
+    stderr: expect.stringContaining('Changes that others made to prod are not listed: '),
+  });
+});
+
 it.each([
   ['history prdo', 'Neither the config nor a log has a cluster "prdo".'],
   ['history prod --cluster stage', 'Name either "prod" or --cluster'],
