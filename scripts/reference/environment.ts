@@ -63,7 +63,7 @@ export const peerFiles: readonly Definition[] = [
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
   [
     `${hostDefaults.runtimeDir}.notice`,
-    'The kind and the start of the running change. Every user of the host can read it.',
+    'The kind and the start of the running change, or that one is unfinished. Every user of the host can read it.',
   ],
   [
     'FILE.weave-console-ID',

@@ -12,7 +12,7 @@ const meanings: Record<keyof typeof exitCode, string> = {
   locked: '`lock`, `unlock`, `plan`, `apply` and `prime`: the cluster is locked, or a change is unfinished.',
   unfinished: 'The command was stopped before its end, or you left a change unfinished.',
   resultUnknown:
-    'A change: the result of a step is unknown. `status`: no fault shows, but [a reading failed](not-checked.md). `traffic` and `status --traffic`: some hosts, or the connection, could not be tested. `find`: nothing was found, but some peers could not be searched.',
+    'A change: the result of a step is unknown, or it finished without proof of the traffic of a member that the peers see. `status`: no fault shows, but [a reading failed](not-checked.md). `traffic` and `status --traffic`: some hosts, or the connection, could not be tested. `find`: nothing was found, but some peers could not be searched.',
 };
 
 /** Each exit code with its full meaning. `--help` has a short form. */

@@ -29,7 +29,8 @@ Exit codes:
   5  no peer answers
   6  locked, or a change is unfinished (lock, unlock, plan, apply, prime)
   7  stopped before the end
-  8  result unknown, or a reading failed (status)`;
+  8  result unknown, or a reading failed (status); a change has finished,
+     but could not prove the traffic of a member`;
 
 /** The exit code of `status` for each overall result of checking a cluster, such as healthy or without quorum. */
 export const verdictExitCodes: Readonly<Record<Verdict, number>> = {

@@ -90,7 +90,7 @@ const disconnectKinds: Readonly<Record<number, ErrorKind>> = {
 };
 
 const hints: Readonly<Partial<Record<ErrorKind, string>>> = {
-  refused: 'Is sshd running there, and are host and port right?',
+  refused: 'Check that sshd runs there, and that host and port are right.',
   timeout: 'Is the host up, and does a firewall drop the packets?',
   unreachable: 'Check routes and VPN.',
   dns: 'Check the host in the config, and DNS.',

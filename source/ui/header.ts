@@ -58,6 +58,8 @@ function otherLockPart(view: LockView | null): Part {
   const by = who === '' ? '' : ` by ${truncateName(who)}`;
   switch (view?.kind) {
     case 'held':
+      if (view.notice === 'unfinished')
+        return { tone: 'critical', texts: ['UNFINISHED CHANGE', 'UNFINISHED'] };
       if (view.notice)
         return { tone: 'badge-yellow', texts: [`LOCKED: ${describeUnnamedHolder(view)}`, 'LOCKED'] };
       // A lock without an owner's record is being taken or released. One that this console holds is being released,

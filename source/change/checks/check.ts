@@ -7,8 +7,16 @@ import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
 import type { SavedState } from '../saved-state.ts';
-import { mergeIssues, uncheckedFor, unsaidGaps, withGaps } from './merge-results.ts';
-import { asResult, block, type CheckIssue, type CheckLevel, type CheckResult, pass } from './result.ts';
+import { mergeIssues, unsaidGaps, withGaps } from './merge-results.ts';
+import {
+  asResult,
+  block,
+  type CheckIssue,
+  type CheckLevel,
+  type CheckResult,
+  partsOfResult,
+  pass,
+} from './result.ts';
 
 // Defines checks, and the helpers that build and combine them. A change to the cluster is a list of steps, each guarded
 // by checks. It is first shown as a plan, and then runs under the cluster's lock. A check does no I/O: it declares
@@ -190,13 +198,12 @@ export const amendResults = (
   },
 });
 
-/** Returns the check with its warnings turned into results of the given level. A missing fact never passes. */
-export const warningsAs = (level: 'pass' | 'block', original: Check): Check =>
-  amendResults('warn', original, (warning) =>
-    level === 'block'
-      ? withGaps(block(warning.because), unsaidGaps(warning))
-      : (uncheckedFor(warning.gaps ?? []) ?? pass(warning.because)),
-  );
+/** Returns the check with its warnings turned into blocks. */
+export const warningsBlock = (original: Check): Check =>
+  amendResults('warn', original, (warning) => {
+    const blocks = partsOfResult(warning).map(({ because, causes }) => ({ ...block(because), causes }));
+    return withGaps(mergeIssues(blocks) ?? block(warning.because), unsaidGaps(warning));
+  });
 
 /**
  * Combines checks into one that has their worst result, and keeps none of their flags, such as `mandatory`. If `checks`

@@ -237,6 +237,10 @@ export function mayOwnAddresses(context: CheckContext, id: HostAddress): boolean
   return !isNameCertain && unclaimedOwners().length > 0;
 }
 
+/** Whether another peer sees weave on a host, which proves that it runs, whatever SSH says. */
+export const isSeen = ({ view }: Pick<CheckContext, 'view'>, id: HostAddress): boolean =>
+  view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
+
 /** Returns the peers whose absence a person has accepted for this change. */
 export const acceptedAbsentPeers = (context: CheckContext): readonly HostAddress[] =>
   changeState.read(context.saved).absentPeers ?? [];

@@ -52,6 +52,11 @@ export type CheckResult = {
   /** What makes a result the same one, if its text may vary. It stays accepted or overridden while this is the same. */
   readonly key?: string;
   /**
+   * Its causes, if one text may cover several, such as one for each host. Once a person has accepted or overridden a
+   * cause, it asks nothing in later steps, whichever others it comes with.
+   */
+  readonly causes?: readonly string[];
+  /**
    * Set for a warning that may come and go, such as one about running containers. It is ignored when the current plan
    * is compared with a reviewed one.
    */
@@ -171,10 +176,13 @@ export const resultKey = (result: CheckResult, exceptHost?: HostAddress): string
 const causeOf = ({ key, missing, because }: CheckResult): string =>
   key ?? (missing ? `missing ${missing.join()}` : messageKey(because));
 
-/** Whether a result has no cause that an earlier one of its check lacked, however it is worded. */
-export const hasNoNewCause = (result: CheckResult, earlier: CheckResult): boolean => {
-  const known = partsOfResult(earlier).map(causeOf);
-  return partsOfResult(result).every((part) => known.includes(causeOf(part)));
+const causesOf = (result: CheckResult): readonly string[] =>
+  partsOfResult(result).flatMap((part) => part.causes ?? causeOf(part));
+
+/** Whether a result has no cause that all the `earlier` ones lacked, however it is worded. */
+export const hasNoNewCause = (result: CheckResult, ...earlier: readonly CheckResult[]): boolean => {
+  const known = new Set(earlier.flatMap(causesOf));
+  return causesOf(result).every((cause) => known.has(cause));
 };
 
 /** Whether a result stops its step: the check has failed, or could not be made. */

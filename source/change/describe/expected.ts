@@ -36,8 +36,8 @@ const hooks: Expectation = ({ procedure: { turns, initialState } }, context) => 
   return list === null ? [] : [msg`These hooks run as root: ${list}.`];
 };
 
-const observers: Expectation = ({ procedure: { steps, initialState, leftOutObservers = [] } }) =>
-  describeLeftOutObservers(steps(initialState), leftOutObservers);
+const observers: Expectation = ({ procedure: { leftOutObservers = [] } }) =>
+  describeLeftOutObservers(leftOutObservers);
 
 /** The subjects, in the order of their lines. */
 const EXPECTATIONS: readonly Expectation[] = [passingOutages, whoIsAffected, applications, hooks, observers];

@@ -81,8 +81,8 @@ const hooks: Subject = ({ procedure: { turns, initialState } }, context) => {
       ];
 };
 
-const observers: Subject = ({ procedure: { steps, initialState, leftOutObservers = [] } }) =>
-  describeLeftOutObservers(steps(initialState), leftOutObservers).map(() => ({
+const observers: Subject = ({ procedure: { leftOutObservers = [] } }) =>
+  describeLeftOutObservers(leftOutObservers).map(() => ({
     label: 'Leaves out',
     text: () => msg`the observers: ${listHosts(leftOutObservers)}`,
   }));

@@ -3,7 +3,7 @@ import { hostRef, type Message, msg, uniqueMessages } from '../../base/text/mess
 import { render } from '../../base/text/render.ts';
 import type { Move } from '../../cluster/members/moves.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { hostsInTheWay, reliesOnLeftOutHost, withoutHosts } from '../engine/absence.ts';
+import { hostsInTheWay, indispensableHosts, reliesOnLeftOutHost, withoutHosts } from '../engine/absence.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
@@ -54,6 +54,16 @@ export function withWaysOut(run: Run, shown: DraftPanel, findObstacles: FindObst
   const actions = withExits(run, shown.actions, {
     isStuck: shown.kind === 'bad' || shown.kind === 'unknown',
   });
+  const needed = indispensableHosts(run);
+  if (hosts.length === 0 && needed.length > 0) {
+    const why = msg`The other peers still see ${listHosts(needed)}, and would lose it at their restart. So the change can't go on until SSH works there.`;
+    // An override would only lead to a check that allows none.
+    return {
+      ...shown,
+      lines: [...shown.lines, line(''), line(why)],
+      actions: actions.filter(({ action }) => action !== 'override'),
+    };
+  }
   if (hosts.length === 0) return { ...shown, actions };
   const found = findObstacles({ hosts, needs: 'login', since: 0 });
   const obstacles = [...found, ...silenceOf(run, hosts, found, { canGoOn: true })];

@@ -1,10 +1,10 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { acceptedAbsentPeers, lookUpHost, withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { acceptedAbsentPeers, isSeen, lookUpHost, withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { hostsMissedBy } from '../checks/result.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
-import { type Expected, isAlreadyDone, type Step, stepHosts, trafficOf } from '../steps/step.ts';
+import { commandOf, type Expected, isAlreadyDone, type Step, stepHosts, trafficOf } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps, currentStep } from './run-update.ts';
 
@@ -65,8 +65,8 @@ export const isUnreachable = (context: CheckContext, id: HostAddress): boolean =
   return why !== null && why.waitsFor === undefined;
 };
 
-/** Returns the hosts that keep the current step from going on, and that a person may go on without. */
-export function hostsInTheWay(run: Run): readonly HostAddress[] {
+/** Returns the hosts whose silence keeps the current step from going on. */
+function silentHosts(run: Run): readonly HostAddress[] {
   const { context, saved, lock, ended, procedure } = run;
   const step = currentStep(run);
   const phase = run.phases[run.at];
@@ -88,6 +88,22 @@ export function hostsInTheWay(run: Run): readonly HostAddress[] {
   if (remaining.every((id) => isUnreachable(context, id))) return [];
   return remaining.filter(isInTheWay);
 }
+
+/** Whether a host lives, so that a restart of all that is still to come would cut it off. */
+const isIndispensable = (run: Run, id: HostAddress): boolean =>
+  run.context !== null &&
+  isSeen(run.context, id) &&
+  allSteps(run)
+    .slice(run.at)
+    .some((later) => commandOf(later)?.weave === 'restarts' && !run.sent.has(later.id));
+
+/** Returns the silent hosts that a person may go on without. */
+export const hostsInTheWay = (run: Run): readonly HostAddress[] =>
+  silentHosts(run).filter((id) => !isIndispensable(run, id));
+
+/** Returns the silent hosts that the change must wait for. */
+export const indispensableHosts = (run: Run): readonly HostAddress[] =>
+  silentHosts(run).filter((id) => isIndispensable(run, id));
 
 /** Returns the run after the decision to go on without these hosts. Where SSH works, the files are still updated. */
 export function withoutHosts(run: Run, hosts: readonly HostAddress[]): Run {

@@ -8,6 +8,7 @@ import {
   hasNoNewCause,
   isBlocking,
   needsNoAnswer,
+  partsOfResult,
   resultKey,
 } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
@@ -53,13 +54,15 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
 const warningKey = (warning: CheckRecord) => warning.key ?? resultKey(warning);
 
 /**
- * Whether the operator has accepted this warning, in this step or in the pre-check. A mandatory check guards what
- * can't be undone, so it warns again at its own step.
+ * Whether the operator has accepted this warning, in this step or in the pre-check, or else each of its `causes` in any
+ * step. A mandatory check guards what can't be undone, so without `causes` it warns again at its own step.
  */
 export const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const { check, about: fileContent, mandatory } = warning;
   // A warning about a file's content is accepted once for all hosts that get this content.
   if (fileContent !== undefined) return run.accepted.some((content) => content.same(fileContent));
+  if (partsOfResult(warning).every(({ causes }) => causes))
+    return hasNoNewCause(warning, ...run.acknowledged.values());
   const ownKey = stepCheckKey(step, check);
   const [preCheck = step] = allSteps(run);
   const sameCheckInPreCheck = stepCheckKey(preCheck, check);

@@ -21,8 +21,10 @@ export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
  * otherwise only `step`.
  */
 export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
-  // A peer that is not stopped needs no reboot and no start.
-  if (commandOf(step)?.weave === 'stops' && !run.sent.has(step.id))
+  // A peer that is not stopped needs no preparation, no reboot and no start.
+  const isStopToCome = (one?: Step) =>
+    one?.on === step.on && commandOf(one)?.weave === 'stops' && !run.sent.has(one.id);
+  if (isStopToCome(step) || isStopToCome(allSteps(run)[run.at + 1]))
     return allSteps(run)
       .slice(run.at)
       .filter(({ on }) => on === step.on);

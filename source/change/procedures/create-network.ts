@@ -1,14 +1,18 @@
 import { listHosts, listNames } from '../../base/text/formatting.ts';
-import { hostRef, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { Secret } from '../../base/text/secret.ts';
 import { rangesOverlap } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { withLaunchOption, withVariable } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
-import { nextPassword } from '../../host/startup/settings-edit.ts';
+import { assignPassword, factsAfterEdit, nextPassword } from '../../host/startup/settings-edit.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, mandatoryCheck, withReads } from '../checks/check.ts';
 import { hostWithMostSettings } from '../checks/config/new-cluster-files.ts';
+import { usesOnlySleeve } from '../checks/config/new-cluster-transport.ts';
 import { linksEncrypted } from '../checks/config/password.ts';
 import {
   checkFactsOfEach,
@@ -19,10 +23,11 @@ import {
 } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { reportsCheck } from '../checks/reports.ts';
+import { defineState, type SavedState, textField } from '../saved-state.ts';
 import type { NetworkChoice } from './params/create.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 
-// The part of `create` that applies a chosen IP range and password. All hosts get a copy of one host's environment
+// The part of `create` that applies the IP range and the password. All hosts get a copy of one host's environment
 // file. The range goes into its PEERS as the option `--ipalloc-range`, and the password into WEAVE_PASSWORD.
 //
 // Only the console that began the change has the password (`secret`). A console that resumes it takes the password
@@ -34,6 +39,32 @@ const sourceFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
 
 type SourceFacts = ReturnType<typeof sourceFacts>;
 
+/** `encrypts`: the pre-check's verdict on a default password. Later, the files can't tell whose password they have. */
+const defaultState = defineState({ encrypts: textField('encrypts') });
+
+/** Whether weave on a host would exit at a password, or not get it from the files. */
+function cannotEncrypt(facts: HostFacts): boolean {
+  if (launchOption(facts, 'awsvpc') !== null) return true;
+  if (facts.file.state !== 'there' || knownValue(facts.unit)?.load !== 'loaded') return false;
+  return nextPassword(factsAfterEdit(facts, assignPassword(new Secret('any')))) === '';
+}
+
+/** Returns the choice without a default password that must yield to what the hosts have. */
+function choiceInEffect(
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  choice: NetworkChoice,
+): NetworkChoice {
+  if (!choice.isPasswordDefault) return choice;
+  const isDecidedByHosts = () =>
+    hostsWhere(context, ids, (facts) => nextPassword(facts) || cannotEncrypt(facts)).length > 0;
+  const { encrypts = isDecidedByHosts() ? 'no' : 'yes' } = defaultState.read(context.saved);
+  return encrypts === 'yes' ? choice : { ...choice, password: undefined };
+}
+
+const savedChoice = (saved: SavedState, choice: NetworkChoice): NetworkChoice =>
+  defaultState.read(saved).encrypts === 'no' ? { ...choice, password: undefined } : choice;
+
 const rangeIsFree = (ids: readonly HostAddress[], chosen: string): Check =>
   check('range-free', 'No route overlaps the IP range', (context) =>
     checkFactsOfEach(context, readableHosts(context, ids), ({ routes }, id) => {
@@ -44,13 +75,16 @@ const rangeIsFree = (ids: readonly HostAddress[], chosen: string): Check =>
   );
 
 /** Checks that the hosts' files set no IP range or password that conflicts with the chosen ones. */
-const noConflict = (ids: readonly HostAddress[], { range, password }: NetworkChoice): Check =>
+const noConflict = (
+  ids: readonly HostAddress[],
+  { range, password, isPasswordDefault }: NetworkChoice,
+): Check =>
   mandatoryCheck('not-set-already', 'The hosts set no other range or password', (context) => {
     const withOtherRange = range
       ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
       : [];
     // After a resume, a password in the files is no conflict: this change has written it.
-    const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
+    const withPassword = password?.secret && !isPasswordDefault ? hostsWhere(context, ids, nextPassword) : [];
     return mergeIssues([
       withOtherRange.length === 0
         ? null
@@ -61,29 +95,37 @@ const noConflict = (ids: readonly HostAddress[], { range, password }: NetworkCho
     ]);
   });
 
-function describeEncryption({ password }: NetworkChoice, facts: SourceFacts): string {
+function describeEncryption({ password, isPasswordDefault }: NetworkChoice, facts: SourceFacts): Message {
   if (password?.isChosen) return 'on, with your password';
-  if (password) return 'on, with a generated password';
-  return nextPassword(facts) ? "on, with the password in the hosts' files" : 'off';
+  if (password) return `on, with a generated password${isPasswordDefault ? ' (--no-encrypt declines)' : ''}`;
+  if (nextPassword(facts)) return "on, with the password in the hosts' files";
+  const why = isPasswordDefault ? ", because the hosts' own files allow no password" : '';
+  return `off${why}. Anybody who reaches weave's port can join`;
 }
 
 /** Returns the lines of the plan that state range and encryption. */
-function describeNetwork(choice: NetworkChoice, facts: SourceFacts): readonly string[] {
+function describeNetwork(choice: NetworkChoice, facts: SourceFacts, usesSleeve: boolean): readonly Message[] {
   // `BY_SCRIPT` has the defaults of the weave script.
   const range = choice.range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range'];
-  return [
+  const lines = [
     `IP range: ${range}. It can't be changed later.`,
-    `Encryption: ${describeEncryption(choice, facts)}. To change it later, all peers must restart together.`,
+    msg`Encryption: ${describeEncryption(choice, facts)}. To change it later, all peers must restart together.`,
   ];
+  if (!choice.password) return lines;
+  const place = facts ? facts.file.path : 'the environment file';
+  const firewall = usesSleeve
+    ? 'It needs no further port.'
+    : 'Firewalls must let ESP (IP protocol 50) pass between the hosts, or their links fall back to the slower sleeve.';
+  return [...lines, msg`The password is only in ${place} on each host. ${firewall}`];
 }
 
 /** Returns what the record of the change says of the choices. */
-function noteForRecord({ range, password }: NetworkChoice): string | undefined {
+function noteForRecord({ range, password }: NetworkChoice): readonly string[] {
   const sentences: string[] = [];
   if (range) sentences.push(`The IP range is ${range}.`);
   if (password)
     sentences.push('Traffic is encrypted. The password is only in the environment file of each peer.');
-  return sentences.length > 0 ? sentences.join(' ') : undefined;
+  return sentences;
 }
 
 /** Returns the `usual` checks of the pre-check, adapted to the chosen range and password. */
@@ -97,8 +139,9 @@ function adaptChecks(
   const checks = usual.map((original) =>
     range && original.id === 'range-free' ? { ...original, run: rangeIsFree(ids, range).run } : original,
   );
-  if (range || password) checks.push(withReads(ids, noConflict(ids, choice)));
-  if (password) {
+  const isAskedFor = password !== undefined && !choice.isPasswordDefault;
+  if (range || isAskedFor) checks.push(withReads(ids, noConflict(ids, choice)));
+  if (isAskedFor) {
     const sourceLacksPassword = (context: CheckContext) => !nextPassword(sourceFacts(context, ids));
     checks.push(warnOfShortPassword(password), warnOfSubstitute(password, sourceLacksPassword));
   }
@@ -135,11 +178,21 @@ function choicesInUse(ids: readonly HostAddress[], { range, password }: NetworkC
 
 /** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
 export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice) => ({
-  describe: (context: CheckContext) => describeNetwork(choice, sourceFacts(context, ids)),
-  afterwards: noteForRecord(choice),
+  describe: (context: CheckContext) =>
+    describeNetwork(
+      choiceInEffect(context, ids, choice),
+      sourceFacts(context, ids),
+      usesOnlySleeve(context, ids),
+    ),
+  afterwards: (saved: SavedState) => noteForRecord(savedChoice(saved, choice)),
   preconditions: (usual: readonly Check[]) => adaptChecks(usual, ids, choice),
-  edit: (text: string, context: CheckContext) => withChoices(text, choice, sourceFacts(context, ids)),
-  results: choicesInUse(ids, choice),
+  saveState: (context: CheckContext): SavedState =>
+    choice.isPasswordDefault
+      ? defaultState.write({ encrypts: choiceInEffect(context, ids, choice).password ? 'yes' : 'no' })
+      : {},
+  edit: (text: string, context: CheckContext) =>
+    withChoices(text, choiceInEffect(context, ids, choice), sourceFacts(context, ids)),
+  results: (saved: SavedState) => choicesInUse(ids, savedChoice(saved, choice)),
 });
 
 /** Checks that the peers that answer run with this IP range. */

@@ -1,4 +1,4 @@
-import { consoleCommand, hostRef, msg, shellRef } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, joinMessages, msg, shellRef } from '../../base/text/message.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -21,7 +21,6 @@ import {
   mandatory,
   onlyInPlan,
   readsOn,
-  warningsAs,
 } from '../checks/check.ts';
 import { describeApiVersions } from '../checks/config/docker-api.ts';
 import {
@@ -40,22 +39,29 @@ import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/uni
 import { factsOfHosts, readableHosts, UNKNOWN_HOST, withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
 import {
+  captureUnlinkedFounders,
+  describeUnlinkedFounders,
+  majorityLinked,
+  missingFounders,
+  unlinkedFounders,
+  withoutFounders,
+} from '../checks/membership/founders.ts';
+import {
   addressesValid,
   hasNoOldWeaveData,
   readyForWeave,
   warnIfSingleHost,
   weaveRunsNowhere,
 } from '../checks/membership/new-hosts.ts';
-import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
+import { fileListsPeers } from '../checks/membership/peer-lists.ts';
 import {
   allPeersAnswer,
   peerNamesUnique,
   sameNetworkSettings,
   weaveAnswers,
 } from '../checks/membership/peers.ts';
-import { fullMesh } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
-import { block, warn } from '../checks/result.ts';
+import { warn } from '../checks/result.ts';
 import { capturePriming, hasFinishedStart, startsOrAwaitsQuorum } from '../checks/service/first-start.ts';
 import { unitCanBeEnabled, unitLoaded } from '../checks/service/service.ts';
 import { scriptWorks, willStillStart } from '../checks/service/start.ts';
@@ -143,7 +149,8 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       ...describeTransport(context, ids),
     ],
     hosts: [...members, ...outsideSuppliers],
-    afterwards: network.afterwards,
+    afterwards: (saved) =>
+      joinMessages([...describeUnlinkedFounders(saved), ...network.afterwards(saved)]) || undefined,
     choice: () => ({
       does: 'choose the IP range and encryption',
       label: 'range, encryption',
@@ -156,9 +163,9 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       const from = resolveCopySource(copySource, ids);
       const hostToPrime = present[0] ?? ids[0];
       const starts = members.map((host) => firstStartStep(host, ids));
-      return [
+      const steps = [
         preCheck({
-          why: 'No host may have weave data yet, and all must reach each other.',
+          why: 'No host may have weave data yet, and a majority must reach each other.',
           preconditions: network.preconditions([
             warnIfSingleHost(ids),
             addressesValid(ids),
@@ -175,6 +182,8 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
           saveState: (context) => ({
             ...install.saveState(context),
             ...captureTransport(context, ids),
+            ...network.saveState(context),
+            ...withoutFounders(context, missingFounders(context, ids, peerEntries)),
             ...changeState.write({
               peerList: ids.map((id) => peerEntries.chosen(context, id)),
               copySource: chooseCopySource(context),
@@ -188,32 +197,26 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             list: () => peerList,
             edit: (text, context) => network.edit(withTransport(text, saved), context),
             // A bare host has only just got its script.
-            preconditions: [warningsAs('pass', scriptWorks([host.address]))],
+            preconditions: [scriptWorks([host.address])],
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
-            ...ifLeftOut(host.address),
           }),
         ),
         ...members.map((host) =>
           installUnitStep(run, host, {
             group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
-            ...ifLeftOut(host.address),
           }),
         ),
         // systemd ends the first start if the others take too long.
         ...(primedByUnits ? asBatch('starts', starts) : starts),
-        waitForLinksStep(ids, present, network.results, members),
+        waitForLinksStep(ids, present, network.results(saved), members),
         ...members.filter(({ address }) => address === hostToPrime).map((host) => firstPrimeStep(host, ids)),
         finalCheck({
           why: 'Weave itself needs no quorum after this.',
-          preconditions: [
-            allPeersAnswer(ids),
-            ...clusterSettled(ids),
-            everyAddressOwned(ids),
-            warnOfOutdatedPeerLists(),
-          ],
+          preconditions: [allPeersAnswer(ids), ...clusterSettled(ids), everyAddressOwned(ids)],
         }),
       ];
+      return steps.map(withAdviceIfLeftOut);
     },
   };
 };
@@ -226,17 +229,22 @@ const firstPrimeStep = (host: HostConfig, ids: readonly HostAddress[]): Step =>
       noRingYet(ids),
       startedWithAllPeers(ids),
       allPeersAnswer(ids),
-      fullMesh(ids, block),
+      majorityLinked(ids, host.address),
       peersKnowOwnAddress(ids),
       peerNamesUnique(ids),
       ...sameNetworkSettings(ids),
     ],
+    saveState: (context) => captureUnlinkedFounders(context, ids),
   });
 
-/** Returns the field that says what a host needs that is away while the others get their files. */
-const ifLeftOut = (id: HostAddress) => ({
-  ifLeftOut: msg`When ${hostRef(id)} is back, give it the same files by ${consoleCommand('sync')}, and start it`,
-});
+/** Makes a step say how its host joins later. One change does that, whichever steps the host has missed. */
+const withAdviceIfLeftOut = (given: Step): Step =>
+  given.on === null
+    ? given
+    : {
+        ...given,
+        ifLeftOut: msg`${hostRef(given.on)} is no peer yet. When it is back: ${consoleCommand('add', hostRef(given.on))}`,
+      };
 
 /** Returns the step that enables and starts weave on a host of the new cluster. */
 const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => {
@@ -253,7 +261,6 @@ const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => 
       title: (hosts) => `Start weave on ${hosts} hosts`,
       label: (hosts) => `start ${hosts} hosts`,
     },
-    ...ifLeftOut(id),
     preconditions: [
       ...canRunAsRoot(id),
       // With a shorter PEERS weave has a smaller quorum, and makes a cluster of its own.
@@ -289,17 +296,19 @@ const waitForLinksStep = (
   checkStep({
     id: 'linked',
     title: 'Wait until all peers are linked',
-    why: 'The quorum is fixed when prime runs, so all links must be up before.',
+    why: 'The quorum is fixed when prime runs, so the links must be up before.',
     preconditions: [
       hostsReachable(present),
       combineChecks('all-run', 'Weave runs on every host and starts at boot', (context) =>
-        readableHosts(context, ids).map((id) => hasFinishedStart(requireHost(members, id), context)),
+        readableHosts(context, ids)
+          .filter((id) => !unlinkedFounders(context, ids).includes(id))
+          .map((id) => hasFinishedStart(requireHost(members, id), context)),
       ),
       allPeersAnswer(ids),
       startedWithAllPeers(ids),
       noRingYet(ids),
       noPeerPrimed(ids),
-      fullMesh(ids, block),
+      majorityLinked(ids),
       peersKnowOwnAddress(ids),
       enoughPeersForQuorum(ids),
       peerNamesUnique(ids),
@@ -309,11 +318,12 @@ const waitForLinksStep = (
       // Units that differ, or that can't be compared, only give a warning.
       { ...checkRule(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
+    saveState: (context) => captureUnlinkedFounders(context, ids),
   });
 
 /**
- * Creates a cluster: all hosts get the same files, weave starts everywhere, and one peer is primed when all
- * are linked.
+ * Creates a cluster: all hosts get the same files, weave starts everywhere, and one peer is primed when they
+ * are linked. A majority is enough.
  */
 export const createCluster = defineProcedure({
   kind: 'bootstrap',

@@ -14,12 +14,12 @@ import {
   unlessJoined,
   warnIfLargerSideIsReset,
 } from '../checks/addresses/sides.ts';
-import { combineChecks, mandatory, onlyInPlan, warningsAs } from '../checks/check.ts';
+import { combineChecks, mandatory, onlyInPlan } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import { confirmationName } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/membership/peers.ts';
-import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
+import { linksComeBack } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtReset } from '../checks/network/containers.ts';
 import { noPartition, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
@@ -90,7 +90,7 @@ function healPreCheck(split: Split): Step {
       combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
       peersComeFromFile(reset, { isComplete: false }),
       ...willStart(reset),
-      warnOfClosedPorts(reset, all),
+      linksComeBack(reset, all),
       onlyInPlan(reachesRunningPeers(reset, kept)),
       peerNamesUnique(all),
       ...sameNetworkSettings(kept),
@@ -151,7 +151,7 @@ function wipeSideStep(peer: HostConfig, index: number, resetSide: readonly HostC
   const restOfSideComesBack = () =>
     combineChecks('side-comes-back', msg`Weave on ${listHosts(reset)} will start, and join the kept side`, [
       ...resetSide.slice(1).flatMap((later) => comesBackAfterWipe(rejoinPlan(later, split))),
-      warningsAs('pass', reachesRunningPeers(reset, kept)),
+      reachesRunningPeers(reset, kept),
     ]);
   return wipeStep(peer, {
     ...sideFields('wipe', 'Reset', peer),

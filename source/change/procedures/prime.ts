@@ -6,7 +6,6 @@ import {
   peersKnowOwnAddress,
   quorumIsMajority,
 } from '../checks/addresses/prime.ts';
-import { warningsAs } from '../checks/check.ts';
 import { peerListsComplete } from '../checks/membership/peer-lists.ts';
 import {
   peerNamesUnique,
@@ -48,10 +47,8 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
         expects: { hosts: hostAddresses(others), answer: 'weave' },
       }),
       // Check again, since weave may have been restarted with another PEERS list after the pre-check.
-      // A quorum that only causes a warning was dealt with in the pre-check, so it passes here.
       primeStep(target, ids, {
-        preconditions: [...ready, peersKnowOwnAddress([id]), warningsAs('pass', quorumIsMajority(id, ids))],
-        postconditions: allocated,
+        preconditions: [...ready, peersKnowOwnAddress([id]), quorumIsMajority(id, ids)],
       }),
       finalCheck({
         why: 'Changes nothing. A peer may own no addresses until its first container starts.',

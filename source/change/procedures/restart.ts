@@ -21,7 +21,7 @@ import {
   unlessOnlyPeer,
   warnOfAbsentPeers,
 } from '../checks/membership/peers.ts';
-import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
+import { linksComeBack } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
@@ -71,7 +71,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...willStart([id]),
         bridgeFits([id]),
         warnOfRiskyStart([id]),
-        warnOfClosedPorts([id], all),
+        linksComeBack([id], all),
         warnOfOnlyRelay([id]),
         managedBySystemd(id),
         lockHeldOn(id),

@@ -10,7 +10,7 @@ import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
-import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
+import { linksComeBack } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -91,7 +91,7 @@ export const rollingRestart = (
       ...willStart(all),
       ...(mustReboot ? [] : [bridgeFits(all)]),
       warnOfRiskyStart(all),
-      warnOfClosedPorts(all, all),
+      linksComeBack(all, all),
       warnOfOnlyRelay(all),
       ...all.flatMap((id) => restartWarnings(id, pauseForReboot)),
       ...(pauseForReboot ? [trafficOutlastsReboot(all), bootFetchesNothing(all)] : []),

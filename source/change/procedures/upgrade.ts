@@ -17,18 +17,18 @@ import {
   combineChecks,
   passesIf,
   readsOn,
-  warningsAs,
   withReads,
 } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
-import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
+import { linksComeBack, linksComeBackInTurn } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
+import { startFetchesNothing } from '../checks/service/images.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { scriptWorks, willStartAnyVersion } from '../checks/service/start.ts';
 import {
@@ -42,6 +42,7 @@ import {
   targetReleaseWillStart,
   targetScriptInstalled,
   targetScriptPresent,
+  upgradeFactsOf,
   weaveContainerRemoved,
 } from '../checks/service/upgrade.ts';
 import { symptomId } from '../checks/symptoms.ts';
@@ -126,13 +127,13 @@ const upgradeTurn = (
   const { peer, others, isDown } = turn;
   const id = peer.address;
   const isRollback = target.place === 'old';
-  // The pre-check has shown the warnings of these checks, so `warningsAs('pass')` keeps them from coming up again.
   const safeToStop = isDown
     ? strictHealthChecks(others)
     : [
         ...strictHealthChecks([id, ...others]),
-        warningsAs('pass', majorityRemainsWithout(id, others)),
+        majorityRemainsWithout(id, others),
         ...stopChecks(turn),
+        linksComeBackInTurn(id, others),
       ];
   const stop = stopStep(turn, {
     // Until the stop is sent, the operator can give up the upgrade and leave nothing half done.
@@ -142,7 +143,7 @@ const upgradeTurn = (
       ...comeBackChecks(turn),
       targetScriptPresent(mustHaveRelease, target),
       targetImagesPresent(mustHaveRelease, imagesOfTarget(target)),
-      ...targetStartChecks([id], target).map((check) => warningsAs('pass', check)),
+      ...targetStartChecks([id], target),
       lockHeldOn(id),
     ],
   });
@@ -177,6 +178,7 @@ const upgradeTurn = (
       postconditions: stop.postconditions.map((condition) => unlessOnTargetRelease(id, target, condition)),
     },
     work: [swap],
+    images: (context: CheckContext) => imagesOfTarget(target).names(upgradeFactsOf(context, id)),
     start: { ...start, postconditions: [...start.postconditions, ...targetReleaseChecks(id, target)] },
   };
   return mapTurn(declared, (turnStep) => ({
@@ -259,9 +261,10 @@ function upgradePreCheck(
         ]),
       ),
       ...targetStartChecks(toUpgrade, target),
+      startFetchesNothing(toUpgrade),
       scriptWorks(toUpgrade),
       warnOfRiskyStart(toUpgrade),
-      warnOfClosedPorts(toUpgrade, all),
+      linksComeBack(toUpgrade, all),
       warnOfOnlyRelay(toUpgrade),
       hasRoomForImages(toUpgrade, imagesOfTarget(target)),
       ...(target.place === 'old' ? [targetScriptPresent(toUpgrade, target)] : []),

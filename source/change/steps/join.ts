@@ -6,14 +6,7 @@ import { leftoverHosts, undecidedPeers } from '../../cluster/members/queries.ts'
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
-import {
-  type Check,
-  type CheckContext,
-  checkOfHost,
-  mandatory,
-  onlyInPlan,
-  warningsAs,
-} from '../checks/check.ts';
+import { type Check, type CheckContext, checkOfHost, mandatory, onlyInPlan } from '../checks/check.ts';
 import { peerListOmitsSelf } from '../checks/config/config-copy.ts';
 import { canWriteCopiedFile } from '../checks/config/copied-files.ts';
 import { describeApiVersions } from '../checks/config/docker-api.ts';
@@ -273,7 +266,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       onEachHost(join, ({ address }) => [
         checkOfHost(address, hostsReachable([address])),
         ...newHostStarts(joinerFor(join, address, saved), memberIds),
-      ]).map((check) => warningsAs('pass', check)),
+      ]),
     /** Returns the turns that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
       saved: SavedState,

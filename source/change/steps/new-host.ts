@@ -4,7 +4,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
-import { type Check, type CheckContext, mandatory, warningsAs } from '../checks/check.ts';
+import { type Check, type CheckContext, mandatory } from '../checks/check.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { launchesLikeSource } from '../checks/config/unit-files.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -67,7 +67,7 @@ export const configureNewHostSteps = (
       id: stepId(newHost, 'write-file'),
       why: 'All other settings are copied from the peers.',
       // A bare host has only just got its script.
-      preconditions: [warningsAs('pass', scriptWorks([host.address]))],
+      preconditions: [scriptWorks([host.address])],
       group,
     }),
     ...copyExtraEnvironmentFileSteps(runId, host, { from, group }),
@@ -139,7 +139,7 @@ export const newHostTurn = (
         // whose warnings would never go away.
         ...sameNetworkSettings(peersAndHost, { version: false }),
         sameRing(peersAndHost),
-        warningsAs('pass', peerNamesUnique(peersAndHost)),
+        peerNamesUnique(peersAndHost, { hostNames: false }),
       ],
       wait: { ...start.wait, stableFor: 5_000 },
       undo: undoByHand(

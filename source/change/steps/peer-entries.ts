@@ -189,6 +189,7 @@ export const entriesForCreation = (hosts: readonly HostConfig[], network?: strin
   };
   return {
     chosen,
+    needsReadings: network !== undefined,
     issue: (context, id) =>
       unclearAddressIssue(context, id, clusterAddressOf(context.view, id), 'correct --network'),
     candidates: (_, view) => {

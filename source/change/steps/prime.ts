@@ -73,7 +73,7 @@ const primeEndedReason = (context: CheckContext, id: HostAddress, since: number)
   return describePrimeStopped(name);
 };
 
-const FIX_LISTED_PROBLEMS = { text: 'Fix what is listed above' };
+const FIX_LISTED_PROBLEMS = { text: 'Fix what is listed here' };
 
 /** Returns the request to start `shortfall` of the stopped peers. The first of them is the one offered to start. */
 const askToStart = (stopped: readonly HostAddress[], shortfall: number): Progress['help'] => {
@@ -137,7 +137,7 @@ export const primeStep = (
     on: id,
     preconditions: [weaveAnswers(id)],
     action: commandAction(() => weavePrime(target), { unchanged: primeNotStartedCodes }),
-    postconditions: [weaveAnswers(id), addressesAllocated(ids)],
+    postconditions: [weaveAnswers(id), allocatedWhereLinked(id, ids)],
     wait: waitUpTo(timeout, {
       failFastReason: (context, since) => primeEndedReason(context, id, since),
       progress: (context) => primeProgress(context, id),

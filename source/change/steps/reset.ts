@@ -3,7 +3,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
-import { type Check, onlyInPlan, passesIf, warningsAs } from '../checks/check.ts';
+import { type Check, onlyInPlan, passesIf } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
@@ -18,9 +18,6 @@ import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
 // The steps that reset a peer: wipe weave's data on its host, then start weave so that it joins the others afresh.
-
-/** Returns the check with its warnings counted as a pass. Its failures still count. */
-const withoutWarnings = (check: Check): Check => warningsAs('pass', check);
 
 /**
  * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped
@@ -64,13 +61,12 @@ export const joinAfterWipeChecks = (restart: Restart): readonly Check[] => [
  * Returns the last checks before the irreversible wipe: the peer can join the others, has their password, and its
  * weave will start.
  */
-export const comesBackAfterWipe = (restart: Restart): readonly Check[] =>
-  [
-    ...joinAfterWipeChecks(restart),
-    // `onlyInPlan` skips the check where only polled data is available.
-    onlyInPlan(restartsWithSamePassword(restart.peer.address, restart.others)),
-    ...willStillStart(restart.peer.address),
-  ].map(withoutWarnings);
+export const comesBackAfterWipe = (restart: Restart): readonly Check[] => [
+  ...joinAfterWipeChecks(restart),
+  // `onlyInPlan` skips the check where only polled data is available.
+  onlyInPlan(restartsWithSamePassword(restart.peer.address, restart.others)),
+  ...willStillStart(restart.peer.address),
+];
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
 export const joinAfterWipeStep = (restart: Restart, overrides: StepFields<'preconditions'>): Step => {
@@ -83,7 +79,7 @@ export const joinAfterWipeStep = (restart: Restart, overrides: StepFields<'preco
       linkedWithAllPeers(id, others),
       // All must agree on who owns which addresses. `byTokens` compares only that, and ignores connection errors.
       sameRing(all, { byTokens: true }),
-      withoutWarnings(peerNamesUnique(all)),
+      peerNamesUnique(all, { hostNames: false }),
     ],
     action: startWeaveFields(peer).action,
     undo: undoByHand(msg`systemctl disable --now ${unitName(peer.unit)} on ${hostRef(id)}.`),

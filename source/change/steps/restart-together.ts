@@ -7,7 +7,7 @@ import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import { addressesRestored, peerNameUnchanged } from '../checks/addresses/addresses-at-restart.ts';
-import { type CheckContext, combineChecks, warningsAs } from '../checks/check.ts';
+import { type CheckContext, combineChecks } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import {
@@ -17,7 +17,7 @@ import {
   warnOfAbsentPeers,
   weaveAnswers,
 } from '../checks/membership/peers.ts';
-import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
+import { linksComeBack } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -156,7 +156,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         ...willStart(all),
         bridgeFits(all),
         warnOfRiskyStart(all),
-        warnOfClosedPorts(all, all),
+        linksComeBack(all, all),
         ...all.map(restartsWithSameVersion),
         warnOfContainersAtRestart(all),
       ].map((check) => unlessPeerIsAway(all, check)),
@@ -169,9 +169,10 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         preconditions: [
           nobodyIsAway,
           comesBack,
-          combineChecks('will-start', 'Weave will start on every host', all.flatMap(willStillStart)),
+          ...willStillStart(...all),
+          linksComeBack(all, all),
           bridgeFits(all),
-          warningsAs('pass', scriptWorks(all)),
+          scriptWorks(all),
           checkRule(passwordRule, all),
           ...preconditions,
         ],

@@ -13,7 +13,7 @@ import {
 } from '../checks/addresses/addresses-at-restart.ts';
 import { peersKnowOwnAddress } from '../checks/addresses/prime.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
-import { type Check, type CheckContext, onlyInPlan, passesIf, warningsAs } from '../checks/check.ts';
+import { type Check, type CheckContext, onlyInPlan, passesIf, warningsBlock } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -29,6 +29,7 @@ import {
 } from '../checks/membership/peers.ts';
 import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { notRemovedAsDead } from '../checks/membership/tombstones.ts';
+import { linksComeBackInTurn } from '../checks/network/closed-ports.ts';
 import { linkedWithAllPeers, stoppedPeerGoneFromMesh } from '../checks/network/links.ts';
 import { rejoinsPartialMesh } from '../checks/network/partial-mesh.ts';
 import { bridgeFits } from '../checks/service/bridge.ts';
@@ -87,7 +88,7 @@ export const strictHealthChecks = (
     ...clusterSettled(ids, sameRingIfAny(ids)),
     ...more,
   ];
-  return ids.length === 0 ? [] : [...checks.map((check) => warningsAs('block', check)), peerNamesUnique(ids)];
+  return ids.length === 0 ? [] : [...checks.map(warningsBlock), peerNamesUnique(ids)];
 };
 
 /**
@@ -173,11 +174,11 @@ export const restartTurn = (
     saveState: (context) => captureBootId(context, id),
     preconditions: [
       ...preconditions,
-      // This check warns only in a cluster of one or two peers, where every restart costs the majority.
-      warningsAs('pass', majorityRemainsWithout(id, others)),
+      majorityRemainsWithout(id, others),
       ...stopChecks(restart),
       ...comeBackChecks(restart),
       ...willStillStart(id),
+      ...(restart.isTurn ? [linksComeBackInTurn(id, others)] : []),
       ...(restart.mustReboot ? [] : [bridgeFits([id])]),
       lockHeldOn(id),
     ],
@@ -235,7 +236,7 @@ export const stopStep = (
       (context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer)),
       { weave: 'stops' },
     ),
-    preconditions: [...preconditions, warningsAs('pass', scriptWorks([id]))],
+    preconditions: [...preconditions, scriptWorks([id])],
     postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
     wait: waitUpTo(90_000),
     undo: undoByHand(msg`systemctl start ${unitName(peer.unit)} on ${hostRef(id)}.`),

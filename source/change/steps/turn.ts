@@ -1,4 +1,5 @@
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 import { maintenanceOf, resetHostsOf, type Step, startsWeave, stepHosts } from './step.ts';
 
@@ -19,6 +20,8 @@ export type Turn = {
   readonly start?: Step;
   /** Gives a new peer the ring. */
   readonly prime?: Step;
+  /** The images with which weave starts, if the work changes them. */
+  readonly images?: (context: CheckContext) => readonly string[];
 };
 
 /** Turns that go side by side: all hosts stop before the work on any, and all start before any is put back into service. */
@@ -52,9 +55,10 @@ export const ownSteps = (item: ChecklistItem): readonly Step[] =>
       );
 
 export const mapTurn = (
-  { edits, disable, stop, work, start, prime }: Turn,
+  { edits, disable, stop, work, start, prime, ...rest }: Turn,
   map: (step: Step) => Step,
 ): Turn => ({
+  ...rest,
   edits: edits?.map(map),
   disable: disable && map(disable),
   stop: stop && map(stop),

@@ -10,13 +10,14 @@ import { type ChangeScope, type ChecklistItem, isRestart, isStep, wipedHosts } f
 import { withFinalTest } from './final-test.ts';
 import { stepsInLockstep, stepsOfTurn } from './order.ts';
 import { withBaselineTest } from './proof.ts';
+import { withPullPlan } from './pull.ts';
 import type { Scope, TrafficScope } from './scope.ts';
 import { sshPathChecks } from './ssh-path.ts';
 
 // Makes the steps of a change from its checklist: the pre-check plans what the turns need, and the final check sums up.
 
 function preCheckOf(declared: Step, scope: Scope): Step {
-  let step = withRestorePlan(declared, scope);
+  let step = withRestorePlan(withPullPlan(declared, scope), scope);
   step = withHookPlan(step, scope, scope.traffic.joining);
   step = alsoChecking(step, [...sshPathChecks(scope), ...jointDrainChecks(scope)]);
   return withApplicationSurvey(step, scope);

@@ -5,41 +5,65 @@ import { describeGaps } from '../../cluster/describe/gaps.ts';
 import { hasAddressConflict } from '../../cluster/ipam/quorum.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { hostPart } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeMissingApplications, describeUncompared } from '../applications/problems.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { isSeen } from '../checks/host-lookup.ts';
 import { gapsOfHosts } from '../checks/hosts.ts';
 import {
   describeTrafficFaults,
   describeUnproved,
   trafficAsBefore,
   withoutContainerFaults,
+  withoutHosts,
 } from '../checks/network/traffic.ts';
 import { warnOfNewFallbacks } from '../checks/network/transport.ts';
-import { endState, type SavedState } from '../saved-state.ts';
+import { changeState, endState, type SavedState } from '../saved-state.ts';
 import { alsoSaving, type Step } from '../steps/step.ts';
 import type { TrafficScope } from './scope.ts';
 
 // The traffic test of the final check, and what it leaves on record.
 
 /**
- * Says which of these peers a test left out because they didn't answer, although other peers are linked to their
- * weave.
+ * Says which members a test has not proved although other peers see them. Without that, no change is "done". A peer
+ * that nobody sees has no traffic to prove, unless it is the only one, or has come back without the steps that it missed.
  */
-const describeLeftOut = (
-  { hosts }: TrafficTest,
-  ids: readonly HostAddress[],
-  { view }: CheckContext,
-): readonly Message[] => {
-  const leftOut = view.peers.filter(
-    ({ id, seenBy }) => ids.includes(id) && seenBy.length > 0 && hosts.every((host) => host.id !== id),
+function describeUnprovedMembers(
+  test: TrafficTest,
+  { before, after: members }: TrafficScope,
+  context: CheckContext,
+): readonly Message[] {
+  const { leftOutHosts = [] } = changeState.read(context.saved);
+  const isBack = (id: HostAddress) =>
+    leftOutHosts.includes(id) && before.includes(id) && test.hosts.some((host) => host.id === id);
+  const unseen = members.length > 1 ? members.filter((id) => !isSeen(context, id) && !isBack(id)) : [];
+  const ofSeen = withoutHosts(test, unseen);
+  const leftOut = [...members.filter((id) => isSeen(context, id)), ...seenOutsideConfig(context)].filter(
+    (id) => test.hosts.every((host) => host.id !== id),
   );
-  if (leftOut.length === 0) return [];
-  return [
-    msg`The traffic of ${listHosts(leftOut)} is not known: weave there is linked to other peers, but was left out of the test.`,
-  ];
-};
+  const reasons = [...describeUntested(ofSeen)];
+  const isExplained = reasons.length > 0 || describeTrafficFaults(ofSeen, context).length > 0;
+  if (!isExplained && ofSeen.hosts.length > 0 && trafficVerdict(ofSeen) !== 'ok')
+    reasons.push(describeUnproved(ofSeen));
+  if (leftOut.length > 0)
+    reasons.push(
+      msg`The traffic of ${listHosts(leftOut)} is not known: weave there is linked to other peers, but was left out of the test.`,
+    );
+  return reasons;
+}
+
+/** Returns the entries of PEERS that the config lacks, and with which a peer has a link. */
+function seenOutsideConfig({ view }: CheckContext): readonly HostAddress[] {
+  const { count, hosts } = view.missingInConfig;
+  const links = view.reports.flatMap(({ report }) =>
+    report.connections.filter(({ state }) => state === 'established'),
+  );
+  return count > 0
+    ? hosts.filter((id) => links.some(({ address }) => hostPart(address) === hostPart(id)))
+    : [];
+}
 
 /** Says why a test doesn't prove that the containers of all these members can talk; nothing if it does. */
 function describeMissingProof(
@@ -62,9 +86,10 @@ function describeMissingProof(
 /** Returns, as saved state, the texts about what is still wrong or untested at the end of a change. */
 function captureRemainingProblems(
   context: CheckContext,
-  { after }: TrafficScope,
+  scope: TrafficScope,
   resetHosts: readonly HostAddress[],
 ): SavedState {
+  const { after } = scope;
   const lostOn = (id: HostAddress) => describeMissingApplications(context, id, resetHosts);
   const toLines = (texts: readonly Message[]) =>
     texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
@@ -79,8 +104,7 @@ function captureRemainingProblems(
     );
     trafficFaults = toLines(faults);
     untested = toLines([
-      ...describeUntested(test),
-      ...describeLeftOut(test, after, context),
+      ...describeUnprovedMembers(test, scope, context),
       ...after.flatMap((id) => describeUncompared(context, id)),
     ]);
   }

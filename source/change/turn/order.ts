@@ -4,12 +4,13 @@ import { restoresUnits } from '../applications/stopped-units.ts';
 import { withApplicationBaseline } from '../applications/watch.ts';
 import { afterStartOfTurn } from '../hooks/after-start.ts';
 import { withAfterStartDebt, withDrain } from '../hooks/before-stop.ts';
-import type { Step } from '../steps/step.ts';
+import { alsoChecking, type Step } from '../steps/step.ts';
 import type { Lockstep, Turn } from '../steps/turn.ts';
 import { confirmedWithStart, coveredByStop } from './confirmation.ts';
 import { editsWithGuard, withGuard } from './guard.ts';
 import { asJob } from './job.ts';
 import { proofOf } from './proof.ts';
+import { pullTrialSteps, untriedFetchChecks } from './pull.ts';
 import type { Scope } from './scope.ts';
 import { withSshPathCheck } from './ssh-path.ts';
 
@@ -24,6 +25,7 @@ function stagesOf(declared: Turn, scope: Scope): readonly (readonly Step[])[] {
   const disable = turn.disable && afterGuardAndDrain(turn.disable);
   let stop = turn.stop;
   if (stop) {
+    stop = alsoChecking(stop, untriedFetchChecks(turn, scope));
     stop = withRestoreData(stop, turn, scope);
     stop = withAfterStartDebt(stop, turn, scope);
     stop = withSshPathCheck(stop, turn, scope);
@@ -47,7 +49,7 @@ function stagesOf(declared: Turn, scope: Scope): readonly (readonly Step[])[] {
 
   const covered = coveredByStop(turn, [restore, containers]);
   const stages = [
-    [...edits, disable, stop],
+    [...pullTrialSteps(turn, scope), ...edits, disable, stop],
     work,
     [start, covered(restore)],
     [containers, covered(afterStart), turn.prime],

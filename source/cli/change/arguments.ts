@@ -73,8 +73,12 @@ export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<strin
 
 /** Adds the options of these procedures to a command. */
 export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[]): Command => {
-  for (const { syntax, description, conflicts = [] } of declaredOptions(kinds).values())
-    command.addOption(new Option(syntax, description).conflicts([...conflicts]));
+  for (const { syntax, description, conflicts = [] } of declaredOptions(kinds).values()) {
+    const option = new Option(syntax, description).conflicts([...conflicts]);
+    // Commander would take `--no-encrypt` for a value of `--encrypt`, and see no conflict between them.
+    option.negate = false;
+    command.addOption(option);
+  }
   return command;
 };
 

@@ -1,6 +1,7 @@
 import { Argument, Option } from 'commander';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { wrapMessage } from '../../base/text/wrap-message.ts';
 import { isPlanBlocked, planPage, planScripts } from '../../change/describe/plan.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../change/procedures/index.ts';
 import { restartAllPeers } from '../../change/procedures/restart-all.ts';
@@ -15,7 +16,7 @@ import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
 import { describeOpenFindings, openFindings } from '../../findings/open-findings.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
-import { isLocked, lockLine } from '../../session/change/lock-view.ts';
+import { firstStepAdvice, isLocked, lockCommands, lockLine } from '../../session/change/lock-view.ts';
 import { loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import { withPoll } from '../cluster/connect.ts';
@@ -127,8 +128,18 @@ const planDocument = ({ procedure, context, lock, request }: PlanWithLock) =>
   });
 
 /** Returns the lines of a plan as people read it. */
-function planLines({ procedure, context }: PlanWithLock) {
+function planLines({ procedure, context, lock }: PlanWithLock) {
   const view = withLabels(context.view);
+  // The checks would judge a half-changed cluster, and advise repairs that undo a part of that change.
+  if (isLocked(lock)) {
+    const advice =
+      lock.kind === 'left-behind'
+        ? firstStepAdvice(lock, lockCommands)
+        : 'Until that has ended, no other change can be planned.';
+    return [lockLine(lock, viewNames(view)), advice].flatMap((text) =>
+      wrapMessage(text, viewNames(view), process.stdout.columns),
+    );
+  }
   return planPage(
     procedure,
     { ...context, view },
@@ -140,7 +151,7 @@ function planLines({ procedure, context }: PlanWithLock) {
   );
 }
 
-/** Returns the advice that ends a plan, and the line below it: the command to run next, or who has the lock. */
+/** Returns the advice that ends a plan, and the line below it: the command to run next. */
 function closingAdvice(
   { procedure, context, lock }: PlanWithLock,
   typed: TypedChange,
@@ -148,10 +159,11 @@ function closingAdvice(
   options: Options,
 ): { readonly advice: string; readonly line: string } {
   const { view } = context;
-  if (isLocked(lock)) {
-    const advice = `This can't start now (see ${formatCommandLine(['lock'], options)} for details):`;
-    return { advice, line: lockLine(lock, viewNames(view)) };
-  }
+  if (isLocked(lock))
+    return {
+      advice: "This can't start now. For details of the lock, run:",
+      line: formatCommandLine(['lock'], options),
+    };
 
   const command = (words: readonly string[]) => {
     const line = formatCommandLine(words, {});

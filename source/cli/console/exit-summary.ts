@@ -151,9 +151,8 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   lines.push(...(record?.remaining ?? []).map((text) => `Left out: ${text}`), ...(record?.next ?? []));
   lines.push(...(record?.stillStopped ?? []), logAdvice(run), ...lockLines);
   if (record) lines.push(...managedFilesAdvice(record));
-  // Traffic that can't be tested is no fault, and a person has accepted that.
-  const isDegraded = problems && problems.kind !== 'untested';
-  return { lines, code: isDegraded ? exitCode.degraded : exitCode.done };
+  if (!problems) return { lines, code: exitCode.done };
+  return { lines, code: problems.kind === 'untested' ? exitCode.resultUnknown : exitCode.degraded };
 }
 
 /**

@@ -19,7 +19,7 @@ import { describeHealth, type Finding, findingsInWorkOrder } from '../../finding
 import { currentReport } from '../../host/host-state.ts';
 import {
   adviceGivenLock,
-  describeLockedChange,
+  describeChangeInLock,
   firstStepAdvice,
   groupMessagesByText,
   isLocked,
@@ -86,9 +86,8 @@ export const earlyStatusLines = (view: ClusterView): readonly string[] => {
 /** Returns the health of the cluster. A running or unfinished change comes first, since it explains much of the rest. */
 const headline = (view: ClusterView, lock: LockView): string => {
   const health = describeHealth(view, lockDocument(lock).state).text;
-  if ((lock.kind !== 'held' && lock.kind !== 'left-behind') || lock.record === null) return health;
-  const change = lock.kind === 'held' ? 'change in progress' : 'unfinished change';
-  return `${change}, ${describeLockedChange(lock.record, viewNames(view).host)}; ${health}`;
+  const change = describeChangeInLock(lock, viewNames(view).host);
+  return change === null ? health : `${change}; ${health}`;
 };
 
 const peerRows = (view: ClusterView): readonly (readonly string[])[] => [

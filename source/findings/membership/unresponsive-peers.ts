@@ -142,13 +142,15 @@ const reportHalfStartedPeers = (context: FindingContext) => {
   });
 };
 
+const isUnprimed = ({ reports, space }: FindingContext): boolean =>
+  reports.length > 0 && space.rings.length === 0;
+
 function adviseOnMissingInstallation(context: FindingContext, id: Member['id'] | undefined): Message {
   const host = hostRef(id);
   if (findMember(context, id)?.ipam.owned)
     return msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', host)}, then add it.`;
   // Nothing can be added before the first prime, which may be waiting for this very host.
-  const isUnprimed = context.reports.length > 0 && context.space.rings.length === 0;
-  if (isUnprimed)
+  if (isUnprimed(context))
     return msg`Give it the files of the other hosts by ${consoleCommand('sync')}, and then start it.`;
   return msg`Take it out of the config here, or add it: ${consoleCommand('add', host)}.`;
 }
@@ -288,7 +290,8 @@ export function withRemovalAdvice<Id extends string>(
   const { symptom, suggestedChange, remedy, peers, culprits = peers } = finding;
   if (symptom !== 'down' || suggestedChange || hasPart(remedy, 'command')) return finding;
   const dead = context.peers.find((peer) => culprits.includes(peer.id) && appearsDown(peer, context));
-  if (dead === undefined) return finding;
+  // Before the first prime, no host owns anything that could be taken from it.
+  if (dead === undefined || isUnprimed(context)) return finding;
   const advice = msg`If ${hostRef(dead.id)} is dead for good: ${consoleCommand('remove-dead', hostRef(dead.id))}.`;
   return { ...finding, remedy: msg`${remedy} ${advice}` };
 }

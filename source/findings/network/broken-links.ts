@@ -1,3 +1,4 @@
+import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
 import {
@@ -250,10 +251,16 @@ export const reportTcpFailures = (context: FindingContext) => {
   const idByFault = new Map(Object.entries(FINDING_BY_TCP_FAULT));
   const findings: RawFinding<TcpFindingId>[] = [];
   const reportedPeers = new Set<HostAddress>();
-  for (const id of new Set(idByFault.values())) {
-    const links = brokenLinks.filter((link) => idByFault.get(link.fault) === id && !hasOtherCause(link));
+  const isUp = (link: BrokenLink) => findMember(context, suspectEnd(context, link))?.report != null;
+  // A host that runs and is cut off must not share the finding of one that is down.
+  const groups = [...new Set(idByFault.values())].flatMap((id) =>
+    groupsBy(
+      brokenLinks.filter((link) => idByFault.get(link.fault) === id && !hasOtherCause(link)),
+      isUp,
+    ).map((links) => ({ id, links })),
+  );
+  for (const { id, links } of groups) {
     const [example] = links;
-    if (example === undefined) continue;
     const culprits = peersAtFault(context, links);
     // Peers may report different errors about the same host: one finding is enough.
     if (culprits.every((peer) => reportedPeers.has(peer))) continue;

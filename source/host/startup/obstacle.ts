@@ -25,6 +25,8 @@ export const isGap = (result: ObstacleResult): result is HostGap => result !== n
 type SharedObstacle = Omit<Obstacle, 'because'> & {
   readonly because: Message;
   readonly hosts: readonly HostAddress[];
+  /** A key for the obstacle on each of them. */
+  readonly causes: readonly string[];
 };
 
 /** Returns a key that is the same for equal obstacles on different hosts: the explanation without host names. */
@@ -37,7 +39,8 @@ export const groupObstacles = (
   groupsBy(found, ([, obstacle]) => obstacleKey(obstacle)).flatMap((group) => {
     const [, obstacle] = group[0];
     const hosts = group.map(([id]) => id);
-    return obstacle ? { ...obstacle, hosts, because: obstacle.because(listHosts(hosts)) } : [];
+    const causes = hosts.map((id) => `${id} ${obstacleKey(obstacle)}`);
+    return obstacle ? { ...obstacle, hosts, causes, because: obstacle.because(listHosts(hosts)) } : [];
   });
 
 type ObstacleFactory = (because: Obstacle['because'], remedy: Message) => Obstacle;

@@ -4,7 +4,7 @@ import type { Fetch } from '../facts/images.ts';
 import { knownValue } from '../facts/known.ts';
 import { formatLocation } from '../files/unit-directives.ts';
 import { type HostFacts, hasDataVolume, isContainerRunning } from '../host-facts.ts';
-import { DATA_IMAGE, isDataImage, isImageName } from '../release.ts';
+import { DATA_IMAGE, imageNames, isDataImage, isImageName } from '../release.ts';
 import { nextVersion } from './next-version.ts';
 import { fatalObstacle, type ObstacleResult, possibleObstacle, uncheckedObstacle } from './obstacle.ts';
 import { versionGap } from './setup-gaps.ts';
@@ -12,21 +12,26 @@ import { routerName } from './startup.ts';
 
 // What weave would have to pull or download while it is down.
 
+/** Returns the tag of the images of the next launch; null if it is not known. */
+function nextTag(facts: HostFacts): string | null {
+  const version = knownValue(facts.launchImages)?.pinnedTag ?? nextVersion(facts);
+  if (version === null || !isImageName(version)) return null;
+  return version === 'unreleased' ? 'latest' : version;
+}
+
 /** Returns the images of the next launch that Docker is known to lack. They have no owner if that is not known. */
 function findMissingImages(facts: HostFacts): readonly string[] {
   const present = knownValue(facts.images);
   const launch = knownValue(facts.launchImages);
-  const version = launch?.pinnedTag ?? nextVersion(facts);
-  if (!present || version === null || !isImageName(version)) return [];
-  const tag = version === 'unreleased' ? 'latest' : version;
+  const tag = nextTag(facts);
+  if (!present || tag === null) return [];
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((name) => !present.includes(name));
   if (launch?.hasDataImage === false) missing.push(DATA_IMAGE);
   return missing.map((name) => (launch ? `${launch.owner}/${name}` : name));
 }
 
 function imageGap(facts: HostFacts): HostGap | null {
-  const isTagKnown = isImageName(knownValue(facts.launchImages)?.pinnedTag ?? nextVersion(facts) ?? '');
-  if (isTagKnown) return gapIn(facts, 'launchImages');
+  if (nextTag(facts) !== null) return gapIn(facts, 'launchImages');
   return { ...(versionGap(facts) ?? unsupported('their tag is not known')), subject: 'images' };
 }
 
@@ -85,12 +90,34 @@ const describeFetch = (fetch: Fetch): string => {
 
 const MOST_FETCHES_NAMED = 4;
 
-/** Returns a doubt if weave's start, or the boot before it, runs commands that need a registry or another server. */
-export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt']): ObstacleResult {
+const SETUP = 'weave setup';
+
+/** Returns the images that `weave setup` pulls on one of these occasions; none if it doesn't run, or they are not known. */
+export function imagesOfSetup(
+  facts: HostFacts,
+  occasions: readonly Fetch['runsAt'][] = ['start', 'boot'],
+): readonly string[] {
+  const runs = knownValue(facts.fetches)?.some(
+    ({ command, runsAt }) => command === SETUP && occasions.includes(runsAt),
+  );
+  const [launch, tag] = [knownValue(facts.launchImages), nextTag(facts)];
+  return runs && launch && tag !== null ? imageNames(launch.owner, tag) : [];
+}
+
+/**
+ * Returns an obstacle if weave's start, or the boot before it, runs commands that need a registry or another server. A
+ * running weave must not be stopped for them, apart from a `weave setup` whose pull `isTried` first.
+ */
+export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt'], isTried = true): ObstacleResult {
   const all = knownValue(facts.fetches);
   // One check names the gap for both.
   if (all === undefined) return occasion === 'start' ? gapIn(facts, 'fetches') : null;
-  const commands = [...new Set(all.filter(({ runsAt }) => runsAt === occasion).map(describeFetch))];
+  const isRunning = isContainerRunning(facts);
+  const isCovered = ({ command }: Fetch) =>
+    command === SETUP && isRunning && isTried && imagesOfSetup(facts).length > 0;
+  const commands = [
+    ...new Set(all.filter((fetch) => fetch.runsAt === occasion && !isCovered(fetch)).map(describeFetch)),
+  ];
   if (commands.length === 0) return null;
   const named =
     commands.slice(0, MOST_FETCHES_NAMED).join(', ') +
@@ -98,9 +125,10 @@ export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt']): Obst
   const when = occasion === 'start' ? 'start of weave' : 'boot';
   const isOnlyDocker = all.every(({ command }) => /^(?:docker|weave) /.test(command));
   const server = isOnlyDocker ? 'registry' : 'server';
-  return possibleObstacle(
-    (on) =>
-      msg`Each ${when} on ${on} runs ${named}. Weave stays down if that fails, as it does while the ${server} is away.`,
-    `Check that the ${server} answers there, or first remove that command${isOnlyDocker ? ', or let it fail by - or || true' : ''}.`,
-  );
+  const risk = (on: Message) =>
+    msg`Each ${when} on ${on} runs ${named}. Weave stays down if that fails, as it does while the ${server} is away.`;
+  const cure = `remove that command${isOnlyDocker ? ', or let it fail by - or || true' : ''}`;
+  return isRunning
+    ? fatalObstacle(risk, `The console can't try that before the stop. First ${cure}.`)
+    : possibleObstacle(risk, `Check that the ${server} answers there, or first ${cure}.`);
 }

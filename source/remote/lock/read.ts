@@ -17,11 +17,11 @@ export const readLockCommand = (folders: LockFolders, token = ''): Command<'read
 };
 
 /** Builds the command by which an account without root learns of a change whose last heartbeat is at most `maxAge` old. */
-export const readNoticeCommand = ({ runtimeDir }: LockFolders, maxAge: Millis): Command<'reads'> =>
+export const readNoticeCommand = ({ runtimeDir, stateDir }: LockFolders, maxAge: Millis): Command<'reads'> =>
   reads(
     'lock-notice',
     scripts.lockReadNotice,
-    [leasePaths(runtimeDir).folder, String(maxAge / 1000)],
+    [leasePaths(runtimeDir).folder, String(maxAge / 1000), stateDir],
     15_000,
     {
       privileged: false,

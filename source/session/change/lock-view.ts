@@ -1,6 +1,6 @@
 import { majorityOf } from '../../base/majority.ts';
-import { errorMessage } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { errorMessage, upperFirst } from '../../base/text/formatting.ts';
+import { consoleCommand, hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import {
@@ -147,7 +147,12 @@ export const followLock = (
   return view;
 };
 
-const documentState = ({ kind }: LockView) => {
+/** Returns the notice of a lock whose record this account may not read. */
+const noticeOf = (view: LockView | null) => (view?.kind === 'held' ? view.notice : undefined);
+
+const documentState = (view: LockView) => {
+  const { kind } = view;
+  if (noticeOf(view) === 'unfinished') return 'left-behind';
   if (kind === 'broken') return 'unreadable';
   return kind === 'too-few' ? 'unknown' : kind;
 };
@@ -155,11 +160,12 @@ const documentState = ({ kind }: LockView) => {
 /** Builds the `lock` field of `status --json`. */
 export const lockDocument = (view: LockView): StatusDocument['lock'] => {
   const record = 'record' in view ? view.record : null;
+  const notice = noticeOf(view);
   return {
     state: documentState(view),
     who: record?.who ?? null,
     own: hasKnownOwner(view) ? view.whose !== 'other' : null,
-    procedure: (record ?? (view.kind === 'held' ? view.notice : null))?.procedure ?? null,
+    procedure: (record ?? (notice === 'unfinished' ? null : notice))?.procedure ?? null,
     target: record?.target ?? null,
     step: record?.step ? { ...stepPosition(record.step), id: record.step.id } : null,
     why: 'why' in view ? view.why : null,
@@ -203,8 +209,17 @@ export const hasKnownOwner = (view: LockView | null): view is OwnedLock =>
 /** Says what is known of a lock that is held, and whose record was not read. */
 export function describeUnnamedHolder({ notice }: { readonly notice?: ChangeNotice }): string {
   if (notice === undefined) return 'somebody is starting a change';
+  if (notice === 'unfinished') return 'a change is unfinished, and an account with root can resume it';
   const { procedure, since } = notice;
   return `${findProcedure(procedure)?.command ?? procedure} is running, since ${since.slice(11, 16)} UTC`;
+}
+
+/** Says in a few words which change runs or is unfinished; null if none is known. */
+export function describeChangeInLock(view: LockView, nameOf: HostNameLookup): string | null {
+  const notice = noticeOf(view);
+  if (!hasKnownOwner(view) && notice === undefined) return null;
+  const state = documentState(view) === 'held' ? 'change in progress' : 'unfinished change';
+  return hasKnownOwner(view) ? `${state}, ${describeLockedChange(view.record, nameOf)}` : state;
 }
 
 /** Describes the state of the lock in one line. */
@@ -292,6 +307,16 @@ function adviceWhileRunning(record: LockRecord, finding: Finding, { see }: LockA
   return mayBeSideEffect(record, finding) ? msg`Fix it afterwards. ${running}` : remedy;
 }
 
+const advisesChange = ({ suggestedChange, remedy }: Finding): boolean =>
+  suggestedChange !== undefined || hasPart(remedy, 'command') || hasPart(remedy, 'change');
+
+/** Without the record, nobody knows which hosts a change is about. So it may have caused whatever a change would repair. */
+function adviceGivenNotice(notice: ChangeNotice | undefined, finding: Finding): Message {
+  if (notice === undefined || !advisesChange(finding)) return finding.remedy;
+  const wait = `${upperFirst(describeUnnamedHolder({ notice }))}. That may cause this, so repair nothing before it has ended.`;
+  return finding.firstAid ? msg`${finding.firstAid} ${wait}` : wait;
+}
+
 /**
  * Returns the advice for a finding. While a change is unfinished, that begins with resuming it. If a running or
  * unfinished change may have caused the finding, its own remedy is left out: a manual repair would undo half of the
@@ -299,7 +324,7 @@ function adviceWhileRunning(record: LockRecord, finding: Finding, { see }: LockA
  */
 export const adviceGivenLock = (lock: LockView | null, finding: Finding, commands: LockAdvice): Message => {
   const { severity, remedy, suggestedChange, firstAid } = finding;
-  if (!hasKnownOwner(lock)) return remedy;
+  if (!hasKnownOwner(lock)) return adviceGivenNotice(noticeOf(lock), finding);
   const { record } = lock;
   if (lock.kind !== 'left-behind') return adviceWhileRunning(record, finding, commands);
   const { target } = record;
@@ -307,18 +332,23 @@ export const adviceGivenLock = (lock: LockView | null, finding: Finding, command
   const resume = msg`${change} is unfinished. ${firstStepAdvice(lock, commands)}.`;
   if (firstAid) return msg`${firstAid} ${resume}`;
   if (isAboutChangedHost(record, finding) || mayBeSideEffect(record, finding)) return resume;
+  // No resume brings a host back.
+  if (finding.symptom === 'down' || finding.id === 'unseen')
+    return advisesChange(finding)
+      ? msg`${remedy} No other change can start before the unfinished one has ended.`
+      : remedy;
   const isOnlyNote = severity === 'info' && !suggestedChange;
   return isOnlyNote ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };
 
 /**
- * Returns a finding for JSON. While a change is unfinished, its advice is to resume that, and no other change is
- * offered as a fix.
+ * Returns a finding for JSON. While a change runs or is unfinished, its advice is that of `adviceGivenLock`, and
+ * no other change is offered as a fix.
  */
 export const findingGivenLock =
   (lock: LockView) =>
   (finding: Finding): Finding =>
-    lock.kind === 'left-behind'
+    hasKnownOwner(lock) || noticeOf(lock)
       ? {
           ...finding,
           remedy: adviceGivenLock(lock, finding, lockCommands),

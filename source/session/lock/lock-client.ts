@@ -23,7 +23,7 @@ export type LockStatus = {
   readonly evidence: readonly LockEvidence[];
   /** What a person can take over; null if there is nothing. */
   readonly takeover: TakeoverConsent | null;
-  /** The running change of which peers tell whose lock this account may not read. */
+  /** The change of which peers tell whose lock this account may not read. */
   readonly notice?: ChangeNotice;
 };
 
@@ -140,6 +140,7 @@ export const readLockStatus = async (
     takeover: takeoverOffer(decision, peerLocks),
     notice: agreedNotice(
       [...peerLocks.values()].flatMap((lock) => (lock.kind === 'unknown' && lock.notice) || []),
+      asked.filter((peer) => members.includes(peer)).length,
     ),
   };
 };

@@ -16,7 +16,7 @@ export type LockViewer = (
   onProblem?: (why: ConnectionProblem) => void,
 ) => Promise<PeerLock>;
 
-/** Reads the lock of a peer once. An account that may not read it still learns of a running change. */
+/** Reads the lock of a peer once. An account that may not read it still learns of a running or unfinished change. */
 export const viewPeerLock: LockViewer = async (read, peer, onProblem) => {
   let isSilent = false;
   const lock = await readPeerLock({ read, folders: peer }, '', (why) => {

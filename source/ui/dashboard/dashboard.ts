@@ -1,6 +1,6 @@
 import { viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
-import { hasKnownOwner, lockLine } from '../../session/change/lock-view.ts';
+import { describeChangeInLock, lockLine } from '../../session/change/lock-view.ts';
 import type { DashboardBody } from '../body.ts';
 import { bodyHeight, clipboardText, createDrawing, type Drawing } from '../drawing.ts';
 import { keyHints } from '../key-hints.ts';
@@ -55,10 +55,11 @@ const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...pane
 /** Draws the line that says who holds the lock or left a change unfinished; null if nobody else does. */
 function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
-  if (isChangeOpen(change) || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
   const { view: lockView } = lock;
+  if (isChangeOpen(change) || isReleasingOwnLock(context) || lockView === null) return null;
   const key = lockView.kind === 'left-behind' && context.can.change ? 'u resume' : '';
   const names = viewNames(model.view);
+  if (describeChangeInLock(lockView, names.host) === null) return null;
   const banner = (nameHost: typeof names.host) =>
     withRight(
       [span('▲ ', 'warning'), span(lockLine(lockView, { ...names, host: nameHost }), 'strong')],

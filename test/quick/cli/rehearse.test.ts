@@ -15,7 +15,8 @@ const goal = (source: string[]) => ({
 
 it.each<[string, string, string | null, Record<string, string[]>]>([
   ['remove-dead 10.0.0.4', 'reclaim-peer', '10.0.0.4', {}],
-  ['create', 'bootstrap', null, {}],
+  ['create', 'bootstrap', null, { 'password-source': ['generated'], 'password-default': ['yes'] }],
+  ['create --no-encrypt', 'bootstrap', null, {}],
   ['restart --all', 'restart-all', null, {}],
   ['upgrade --download 2.9.0', 'upgrade', null, goal(['download', ''])],
   ["upgrade --from './new weave'", 'upgrade', null, goal(['file', './new weave'])],

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lookUpHost } from '../../../source/change/checks/host-lookup.ts';
 import { describeChange } from '../../../source/change/describe/describe.ts';
-import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
+import { hostsInTheWay, indispensableHosts } from '../../../source/change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
 import { currentStep } from '../../../source/change/engine/run-update.ts';
@@ -12,7 +12,7 @@ import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import { Route } from '../../simulation/world/connection.ts';
 import { addresses, begin } from '../../support/change/change-test.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
-import { anyWarning, request } from '../../support/change/settings.ts';
+import { anyWarning, request, restarts } from '../../support/change/settings.ts';
 
 const { openSite, openConsole, drive } = memoryTest();
 
@@ -43,6 +43,7 @@ const moments = {
   'before the change': () => true,
   'at the first question': ({ phases, at }) => phases[at]?.phase === 'ready',
   'when it is left out': isLeftOut,
+  'when the restart is sent': ({ sent }) => sent.has('restart'),
   'when the last test begins': isAtFinalCheck,
   'when the last test has ended': (run) => run.context?.traffic?.step === FINAL_CHECK_ID,
   never: () => false,
@@ -109,7 +110,7 @@ describe('a host that is back before the end has its traffic proved', () => {
     { change: 'restart', loses: 'SSH', until: 'when the last test begins' },
     { change: 'restart', loses: 'SSH', until: 'when the last test has ended' },
     { change: 'restart --all', loses: 'power', until: 'when it is left out' },
-    { change: 'restart --together', loses: 'SSH', until: 'when the last test begins' },
+    { change: 'restart --together', loses: 'power', until: 'when the restart is sent' },
     { change: 'remove', loses: 'power', until: 'when it is left out' },
     { change: 'remove', loses: 'SSH', until: 'when the last test has ended' },
   ])('in $change, if it has lost $loses and returns $until', async (absence) => {
@@ -140,12 +141,40 @@ describe('a change ends by itself, and claims no proof, if the host', () => {
   });
 
   it.each<[string, Absence['change'], string, RegExp]>([
-    ['password', 'password', 'done', /^No test packet got through to 127\.77\.0\.13/],
+    [
+      'password',
+      'password',
+      'finished, but traffic is not proved',
+      /^No test packet got through to 127\.77\.0\.13/,
+    ],
     ['MTU', 'set', 'finished, but traffic fails', /127\.77\.0\.13/],
   ])('is back without the new %s', async (_, change, result, sentence) => {
-    const ended = await changeWithout({ change, loses: 'SSH', until: 'when the last test begins' });
+    const ended = await changeWithout({ change, loses: 'power', until: 'when the restart is sent' });
     expect(ended).toMatchObject({ result, isProved: false, isTested: true });
     expect(ended.says).toMatch(sentence);
     expect(ended.tests).toBeLessThanOrEqual(5);
   });
 });
+
+it.each(['password', 'restart --together'] as const)(
+  '%s waits for a peer that the others still see',
+  async (name) => {
+    const site = await openSite();
+    const routes = site.hosts.map((host) => new BreakableRoute(host));
+    const toH3 = routes[2] as BreakableRoute;
+    const change = await begin(openConsole('anna', { routes }), changes[name]);
+    const { how, last } = await drive(change, {
+      ...anyWarning,
+      onReady: () => {
+        toH3.isBroken = true;
+        toH3.cut(0);
+      },
+      onBlocked: async () => {
+        const { run } = change.snapshot();
+        change.send({ kind: 'go-on-without', hosts: [h3] });
+        if (indispensableHosts(run).includes(h3)) change.send({ kind: 'pause' });
+      },
+    });
+    expect([how, isLeftOut(last.run), restarts(site)]).toEqual(['paused', false, []]);
+  },
+);

@@ -51,12 +51,11 @@ describe('creating a cluster', () => {
     const die = () => testbed.world.powerOff(testbed.machine('h3').host.id);
     if (diesAt === null) die();
     const created = await run(openConsole(), create, {
-      overrides: diesAt === null ? ['reached', 'host-reached', 'seen'] : [],
       onReady: (step) => {
         if (step === diesAt) die();
       },
       goesOnWithout: h3,
-      expects: ['left-to-do'],
+      expects: diesAt === null ? ['host-reached'] : [],
     });
     expect(created).toMatchObject({ how: 'finished', already: [] });
     expect(created.last.run.saved.away).toEqual([h3]);

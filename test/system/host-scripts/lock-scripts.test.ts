@@ -166,6 +166,18 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe(''), 20_000);
   });
 
+  it('tells every user that a change is unfinished, until its record is gone', async () => {
+    const notice = async () => parseNotice(await link.ports.read.read(readNoticeCommand(folders, 60_000)));
+    const { channel } = await lease();
+    mkdirSync(folders.stateDir, { mode: 0o700 });
+    writeFileSync(file('lock.json'), serializeRecord(record));
+    channel.end();
+    await vi.waitFor(async () => expect(await notice()).toBe('unfinished'), 20_000);
+    utimesSync(`${folders.runtimeDir}.notice`, 1, 1);
+    rmSync(file('lock.json'));
+    expect(await notice()).toBeUndefined();
+  });
+
   it('writes no notice where another user could put a link', async () => {
     chmodSync(dirname(folders.runtimeDir), 0o1777);
     expect((await lease()).lines).toContain('weave-console-lease held');

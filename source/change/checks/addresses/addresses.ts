@@ -27,7 +27,7 @@ import {
   removedPeerName,
   weavePeerName,
 } from '../host-lookup.ts';
-import { withAdviceIfTooFew } from '../membership/dead-founders.ts';
+import { withAdviceIfTooFew } from '../membership/founders.ts';
 import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../membership/peers.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { fullMesh, noPartition } from '../network/links.ts';

@@ -4,6 +4,7 @@ import { withVariable } from '../../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NO_FASTDP, wouldFallBack } from '../../../host/startup/bridge-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
+import { launchVariable } from '../../../host/startup/startup.ts';
 import { defineState, flagField, type SavedState } from '../../saved-state.ts';
 import type { CheckContext } from '../check.ts';
 import { hostsWhere, lookUpHost } from '../host-lookup.ts';
@@ -19,6 +20,11 @@ function hostsWithoutFastdp(context: CheckContext, ids: readonly HostAddress[]):
   const source = from === null ? null : lookUpHost(context, from).facts;
   return hostsWhere(context, ids, (facts) => wouldFallBack(source ? withCopiedFiles(facts, source) : facts));
 }
+
+/** Whether the new cluster will have no fast datapath. */
+export const usesOnlySleeve = (context: CheckContext, ids: readonly HostAddress[]): boolean =>
+  hostsWithoutFastdp(context, ids).length > 0 ||
+  hostsWhere(context, ids, (facts) => launchVariable(facts, NO_FASTDP)).length > 0;
 
 export const captureTransport = (context: CheckContext, ids: readonly HostAddress[]): SavedState =>
   hostsWithoutFastdp(context, ids).length > 0 ? state.write({ usesSleeve: true }) : {};

@@ -33,7 +33,7 @@ import { canMakeBridge } from '../service/bridge.ts';
 import { scriptsInUse } from '../service/installation.ts';
 import type { CopySourceLookup } from '../service/obstacles.ts';
 import { willStartWithCopy } from '../service/start.ts';
-import { DEAD_FOUNDER_ADVICE, withAdviceIfTooFew } from './dead-founders.ts';
+import { majorityCanFound, missingFounders, withAdviceIfTooFew } from './founders.ts';
 
 // Checks of new `hosts` before their first start of weave. `members` are the peers of the cluster that they join, and
 // are empty if the hosts form a new cluster.
@@ -213,17 +213,6 @@ export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
 
 const CREATE_WITH_NEWER_WEAVE = msg`Create the cluster with weave ${NEWER_API_SINCE} or later: ${consoleCommand('create', '--download', NEWEST_VERSION)}.`;
 
-/** Checks that the hosts of a new cluster can be reached. There is no peer yet that could remove a dead one. */
-function foundersReachable(hosts: readonly HostAddress[]): Check {
-  const reachable = hostsReachable(hosts);
-  const run: Check['run'] = (context) => {
-    const result = reachable.run(context);
-    if (result.level !== 'block') return result;
-    return { ...result, details: [DEAD_FOUNDER_ADVICE] };
-  };
-  return { ...reachable, run };
-}
-
 /**
  * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
  * `copySource` returns the host whose files are copied, and `entries` says how PEERS will name each host.
@@ -236,7 +225,7 @@ export const readyForWeave = (
   entries: PeerEntries,
 ): readonly Check[] => [
   // Nothing else can be checked without the new host. A new cluster can do without a minority of its hosts.
-  members.length > 0 ? mandatory(hostsReachable(hosts)) : foundersReachable(hosts),
+  members.length > 0 ? mandatory(hostsReachable(hosts)) : majorityCanFound(hosts, entries),
   onlyInPlan(hasRootAndTools(hosts)),
   dockerRuns(...hosts),
   {
@@ -251,7 +240,9 @@ export const readyForWeave = (
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
   connectionLimitAllows(hosts, members, copySource),
-  portsOpen(hosts, members, entries),
+  portsOpen(hosts, members, entries, (context) =>
+    members.length > 0 ? [] : missingFounders(context, hosts, entries),
+  ),
   warnOfClosedVxlanPort(hosts, members, entries),
   existingUnitsUsable(hosts, members),
 ];

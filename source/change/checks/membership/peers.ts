@@ -66,8 +66,8 @@ export const sameNetworkSettings = (
   checkRule(encryptionRule, ids),
 ];
 
-/** Checks that no two peers share a peer name, which breaks the mesh. A shared host name is only a warning. */
-export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
+/** Checks that no two peers share a peer name, which breaks the mesh. With `hostNames`, a shared host name is a warning. */
+export const peerNamesUnique = (ids: readonly HostAddress[], { hostNames = true } = {}): Check =>
   check(symptomId('names-unique'), 'Every peer has a name of its own', (context) => {
     const reports = answeringPeerReports(context, ids);
     /** Returns the peers that share the first value of `field` that occurs twice; none if all values differ. */
@@ -90,7 +90,7 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
       return msg`${hostsWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
     // Steps list the peers in different orders, and a warning stays accepted only while it says the same.
     const [first, ...more] = peersWithSame('nickname', answeringPeerReports(context, ids.toSorted()));
-    if (!first) return null;
+    if (!first || !hostNames) return null;
     return warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`);
   });
 
@@ -141,7 +141,10 @@ export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAdd
     const all = others.length + 1;
     if (isWeaveStopped(context, id) || answering >= majorityOf(all)) return null;
     if (all <= 2 && answering === others.length)
-      return warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`);
+      return {
+        ...warn(msg`Without ${hostRef(id)} no majority is left: nothing can be changed until it is back.`),
+        causes: ['no-majority'],
+      };
     return `${answering} of ${all} peers would be left, ${majorityOf(all)} are needed. Bring back the missing ones first.`;
   });
 

@@ -8,34 +8,42 @@ import { repairFor } from '../../../cluster/traffic/repair.ts';
 import { findWeavePort, firewallPorts, udpPorts } from '../../../cluster/weave-port.ts';
 import { trafficPathOf } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { isLinked } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, checkOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
-import { warn } from '../result.ts';
+import { block, type CheckResult, warn } from '../result.ts';
 
-// Warns before a restart of "closed" peers, whose firewall lets existing links live on but refuses new ones. There are
+// Looks before a restart for "closed" peers, whose firewall lets existing links live on but refuses new ones. There are
 // two kinds of evidence: the host's own firewall rules, and a TCP connection that another peer, its "prober", tries.
 
-/** Returns for each member the peer that tries a new connection to it: the next in turn that has a link with it now. */
-const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostAddress[]) => {
-  const reportOf = new Map(reports.map(({ id, report }) => [id, report]));
-  const isLinked = (id: HostAddress, other: HostAddress): boolean => {
-    const otherReport = reportOf.get(other);
-    if (otherReport === undefined) return false;
-    const connections = reportOf.get(id)?.connections ?? [];
-    return connections.some(({ state, peer }) => state === 'established' && peer?.name === otherReport.name);
-  };
+const reportsById = memoize(
+  ({ reports }: ClusterView) => new Map(reports.map(({ id, report }) => [id, report])),
+);
+
+function hasLink(view: ClusterView, id: HostAddress, other: HostAddress): boolean {
+  const [report, otherReport] = [reportsById(view).get(id), reportsById(view).get(other)];
+  return report !== undefined && otherReport !== undefined && isLinked(report, otherReport.name);
+}
+
+/** The peers whose ports are judged, and those of them that are read to try a connection. */
+type Trial = { readonly members: readonly HostAddress[]; readonly probers: readonly HostAddress[] };
+
+/** Returns for each member the prober that tries a new connection to it: the next in turn that has a link with it now. */
+const chooseProbers = memoize((view: ClusterView, { members, probers }: Trial) => {
   const membersAfter = (index: number) => [...members.slice(index + 1), ...members.slice(0, index)];
-  return new Map(members.map((id, index) => [id, membersAfter(index).find((other) => isLinked(id, other))]));
+  const canTry = (id: HostAddress) => (other: HostAddress) =>
+    probers.includes(other) && hasLink(view, id, other);
+  return new Map(members.map((id, index) => [id, membersAfter(index).find(canTry(id))]));
 });
 
 /**
  * Returns the protocols for which a peer accepts no new connection, with the evidence: firewall `rules` that drop
  * it, or a failed TCP `attempt`. A successful attempt overrules the rules for TCP.
  */
-const findClosedPorts = (context: CheckContext, members: readonly HostAddress[], id: HostAddress) => {
+const findClosedPorts = (context: CheckContext, trial: Trial, id: HostAddress) => {
   const { view } = context;
-  const prober = chooseProbers(view, members).get(id);
+  const prober = chooseProbers(view, trial).get(id);
   const { facts } = lookUpHost(context, id);
   const network = facts ? trafficPathOf(facts) : undefined;
   const proberFacts = prober ? lookUpHost(context, prober).facts : null;
@@ -49,16 +57,19 @@ const findClosedPorts = (context: CheckContext, members: readonly HostAddress[],
 
 type ClosedPorts = ReturnType<typeof findClosedPorts>;
 
+/** Returns the other peers that refuse a protocol which this one refuses, too. Weave connects from both ends, so a link is lost only if both do. */
+const closedAlike = (closed: ClosedPorts, all: readonly ClosedPorts[], protocol: string) =>
+  all.filter(
+    ({ id, protocols }) => id !== closed.id && closed.protocols.has(protocol) && protocols.has(protocol),
+  );
+
 /**
  * Says what a restart does to a closed peer. The text follows "HOST refuses new connections". `all` has every member.
- * Weave connects from both ends, so a link is lost only if both are closed. If both refuse TCP, it "will" be lost. If
- * both refuse UDP, it "may" be: the kernel remembers a UDP flow for two or three minutes, which outlasts a short stop.
+ * A link without TCP "will" be lost, and one without UDP "may" be: the kernel remembers a UDP flow for two or three minutes.
  */
-const describeEffect = ({ id, protocols }: ClosedPorts, all: readonly ClosedPorts[]): Message => {
-  const othersAlsoClosedTo = (protocol: string) =>
-    all.filter((other) => other.id !== id && protocols.has(protocol) && other.protocols.has(protocol));
-  const closedToTcp = othersAlsoClosedTo('tcp');
-  const alsoClosed = closedToTcp.length > 0 ? closedToTcp : othersAlsoClosedTo('udp');
+const describeEffect = (closed: ClosedPorts, all: readonly ClosedPorts[]): Message => {
+  const closedToTcp = closedAlike(closed, all, 'tcp');
+  const alsoClosed = closedToTcp.length > 0 ? closedToTcp : closedAlike(closed, all, 'udp');
   const verb = closedToTcp.length > 0 ? 'will' : 'may';
   if (alsoClosed.length === 0) return 'After the restart it gets only the links that it opens itself.';
   if (alsoClosed.length === all.length - 1)
@@ -85,9 +96,17 @@ function findDrops({ network, rules, attempt }: ClosedPorts) {
   return drops;
 }
 
-/** Returns the warning about a closed peer, with the commands that open its firewall if they are known. */
-const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly ClosedPorts[]) => {
+/** Returns the result for a closed peer, with the commands that open its firewall if they are known. */
+const toResult = ({ view }: CheckContext, closed: ClosedPorts, all: readonly ClosedPorts[]): CheckResult => {
   const { id, protocols, attempt } = closed;
+  const losesLink = [...protocols].some((protocol) =>
+    closedAlike(closed, all, protocol).some((other) => hasLink(view, id, other.id)),
+  );
+  // The peer that tries the connection differs from step to step.
+  const result = (text: Message) => ({
+    ...(losesLink ? block : warn)(text),
+    causes: [`${id} closed to ${[...protocols].sort()}`],
+  });
   const port = findWeavePort(view, id);
   const ports = describePorts(port, protocols);
   const evidence = attempt
@@ -97,12 +116,12 @@ const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly Cl
   const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
   const because = msg`${hostRef(id)} refuses new connections to ${ports} (${evidence}). ${describeEffect(closed, all)}`;
   if (repairs[0] === undefined || commands.length === 0)
-    return warn(
+    return result(
       msg`${because} Open ${firewallPorts(port)} for the peers first, in its firewall or on the way.`,
     );
   const howToSurviveReboot = repairs[0].lasting;
   return {
-    ...warn(because),
+    ...result(because),
     details: [msg`To let the peers in, run on ${hostRef(id)}:${commandLines(commands)}${howToSurviveReboot}`],
   };
 };
@@ -110,28 +129,39 @@ const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly Cl
 /** Returns the entries of PEERS to which `host` must try a connection, each with its port. */
 function entriesToProbe(
   view: ClusterView | undefined,
-  members: readonly HostAddress[],
+  trial: Trial,
   host: HostAddress,
 ): ReadonlyMap<string, number> {
   if (view === undefined) return new Map();
-  const targets = members.filter((id) => chooseProbers(view, members).get(id) === host);
+  const targets = trial.members.filter((id) => chooseProbers(view, trial).get(id) === host);
   return new Map(targets.map((id) => [listEntryFor(view, id), findWeavePort(view, id)]));
 }
 
 /**
- * Warns if one of the hosts `ids` refuses new connections to weave's ports. A firewall that accepts
- * established connections hides that until weave restarts. Each of the `members` is tried by one other.
+ * Warns if one of the hosts `ids` refuses new connections to weave's ports, and blocks if it would lose a link. A firewall
+ * that accepts established connections hides that until weave restarts. Each of the `members` is tried by one other.
  */
-export const warnOfClosedPorts = (ids: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  checkOn(
-    members.map((host) => ({ host, entries: (view) => entriesToProbe(view, members, host) })),
+export function linksComeBack(
+  ids: readonly HostAddress[],
+  members: readonly HostAddress[],
+  probers = members,
+): Check {
+  const trial = { members, probers };
+  return checkOn(
+    probers.map((host) => ({ host, entries: (view) => entriesToProbe(view, trial, host) })),
     'links-return',
     "No firewall is known to refuse weave's ports",
     (context) => {
       // A peer that is alone has no link to lose.
       if (members.length < 2) return null;
-      const all = members.map((id) => findClosedPorts(context, members, id));
+      const all = members.map((id) => findClosedPorts(context, trial, id));
       const closed = all.filter(({ id, protocols }) => ids.includes(id) && protocols.size > 0);
-      return mergeIssues(closed.map((ports) => toWarning(context, ports, all)));
+      return mergeIssues(closed.map((ports) => toResult(context, ports, all)));
     },
   );
+}
+
+/** The same before the turn of one peer. It tries all others itself, so that only two hosts are read. */
+export const linksComeBackInTurn = (id: HostAddress, others: readonly HostAddress[]): Check =>
+  linksComeBack([id], [id, ...others], [id, ...others.slice(0, 1)]);
+export const warnOfClosedPorts = linksComeBack; //TMP

@@ -25,6 +25,8 @@ export type PeerEntries = {
   readonly chosen: (context: CheckContext, host: HostAddress) => string;
   /** Returns what speaks against the entry of a new host, such as that it has no address on the peers' network. */
   readonly issue?: (context: CheckContext, host: HostAddress) => CheckIssue;
+  /** Set if an entry can be chosen only for a host that was read. */
+  readonly needsReadings?: boolean;
   /** Returns the entries that the host `on` must try so that they can be chosen and checked, with the port of each. */
   readonly candidates: (on: HostAddress, view: ClusterView | undefined) => ReadonlyMap<string, number>;
 };
@@ -83,7 +85,7 @@ export const peerEntriesResolve = (
  * One attempt of the host `on` to connect to a port of the host `to`. `reach` is the outcome, such as `open` or
  * `refused`.
  */
-type PortProbe = {
+export type PortProbe = {
   readonly on: HostAddress;
   readonly to: HostAddress;
   readonly port: number;
@@ -106,6 +108,8 @@ const portProbes = (
     reach: lookUpHost(context, on).facts?.reaches.get(entry) ?? 'unknown',
   }));
 };
+
+export const isClosed = ({ reach }: PortProbe): boolean => !['open', 'unknown'].includes(reach);
 
 /** A host that is cut off fails sometimes with a timeout, and sometimes with no route. */
 const failureOf = ({ port, reach }: PortProbe): string =>
@@ -153,12 +157,12 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
  * Returns the issue for all these failed probes, with the advice to open the closed ports. `entryOf` names a
  * host as PEERS does.
  */
-const portsIssue = (
+export const portsIssue = (
   context: CheckContext,
   failed: readonly PortProbe[],
   entryOf: (id: HostAddress) => string,
 ): CheckIssue => {
-  const closed = failed.filter(({ reach }) => !['open', 'unknown'].includes(reach));
+  const closed = failed.filter(isClosed);
   const issue = mergeIssues([
     ...groupProbesByFailure(failed).map((probes) => failedProbesIssue(context, probes)),
     ...closed.map(({ port }) => `Open ${firewallPorts(port)}.`),
@@ -180,14 +184,33 @@ function expectedOutcomes(context: CheckContext, to: HostAddress, isNewHost: boo
   return weaveAnswers ? ['open'] : ['open', 'refused'];
 }
 
-/**
- * Checks that weave's port can be reached in both directions between the new hosts and all others. Where weave doesn't
- * listen yet, a refused connection is fine.
- */
+/** Returns the attempts between the new hosts and all others that show a problem. Where weave doesn't listen yet, a refusal is fine. */
+export function failedPortProbes(
+  context: CheckContext,
+  hosts: readonly HostAddress[],
+  members: readonly HostAddress[],
+  peerEntries: PeerEntries,
+): readonly PortProbe[] {
+  const newHosts = readableHosts(context, hosts);
+  const readableMembers = readableHosts(context, members);
+  // New hosts get a copy of a member's environment file, and with it that member's port.
+  const newPort = portAfterCopy(context.view, hosts, members);
+  return [...readableMembers, ...newHosts].flatMap((to) => {
+    const isNew = newHosts.includes(to);
+    const port = isNew ? newPort : findWeavePort(context.view, to);
+    const expected = expectedOutcomes(context, to, isNew && !hasJoined(context.view, to));
+    const sources = isNew ? [...readableMembers, ...newHosts] : newHosts;
+    const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
+    return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
+  });
+}
+
+/** Checks that weave's port can be reached in both directions between the new hosts and all others, apart from those `leftOut`. */
 export const portsOpen = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
   peerEntries: PeerEntries,
+  leftOut = (_: CheckContext): readonly HostAddress[] => [],
 ): Check =>
   withReads(
     entryReads([...members, ...hosts], peerEntries),
@@ -195,18 +218,10 @@ export const portsOpen = (
       // Without the right address, advice about ports would mislead.
       const entryIssue = entryIssues(context, hosts, peerEntries);
       if (entryIssue !== null && isBlocking(entryIssue)) return entryIssue;
-      const newHosts = readableHosts(context, hosts);
-      const readableMembers = readableHosts(context, members);
-      // New hosts get a copy of a member's environment file, and with it that member's port.
-      const newPort = portAfterCopy(context.view, hosts, members);
-      const failed = [...readableMembers, ...newHosts].flatMap((to) => {
-        const isNew = newHosts.includes(to);
-        const port = isNew ? newPort : findWeavePort(context.view, to);
-        const expected = expectedOutcomes(context, to, isNew && !hasJoined(context.view, to));
-        const sources = isNew ? [...readableMembers, ...newHosts] : newHosts;
-        const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
-        return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
-      });
+      const excused = leftOut(context);
+      const failed = failedPortProbes(context, hosts, members, peerEntries).filter(
+        ({ on, to }) => !excused.includes(on) && !excused.includes(to),
+      );
       return portsIssue(context, failed, (id) => peerEntries.chosen(context, id));
     }),
   );

@@ -140,7 +140,7 @@ export function hasPassedTest(test: TrafficTest, id: HostAddress, saved: SavedSt
   return trafficVerdict(ofHost) === 'ok';
 }
 
-const withoutHosts = (test: TrafficTest, ids: readonly HostAddress[]): TrafficTest => ({
+export const withoutHosts = (test: TrafficTest, ids: readonly HostAddress[]): TrafficTest => ({
   ...test,
   hosts: test.hosts.filter(({ id }) => !ids.includes(id)),
   pairs: test.pairs.filter(({ from, to }) => !ids.includes(from) && !ids.includes(to)),

@@ -13,13 +13,15 @@ export const imagesPresent = withDockerCheck(
   obstacleCheck('images', 'The images of weave are there', imageObstacle),
 );
 
-export const startFetchesNothing = quietObstacleCheck(
-  'start-fetches',
-  'A start pulls and downloads nothing',
-  (facts) => fetchObstacle(facts, 'start'),
-);
+/** Checks that a start needs no server that the change doesn't ask first. `isTried`: it tries the pull of `weave setup`. */
+export const startFetches = (isTried: boolean) =>
+  quietObstacleCheck('start-fetches', 'A start pulls and downloads nothing', (facts) =>
+    fetchObstacle(facts, 'start', isTried),
+  );
 
-/** Warns if weave requires a unit that pulls or downloads at each boot. */
+export const startFetchesNothing = startFetches(true);
+
+/** Checks that weave requires no unit that pulls or downloads at each boot. */
 export const bootFetchesNothing = quietObstacleCheck(
   'boot-fetches',
   'A boot pulls and downloads nothing',

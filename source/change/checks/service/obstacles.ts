@@ -20,7 +20,10 @@ export const obstaclesToIssues = (
   resultByHost: readonly (readonly [HostAddress, ObstacleResult])[],
 ): readonly CheckIssue[] => [
   ...groupObstacles(resultByHost.map(([host, result]) => [host, isGap(result) ? null : result])).map(
-    ({ because, remedy, weight }) => RESULT_BY_WEIGHT[weight](remedy ? msg`${because} ${remedy}` : because),
+    ({ because, remedy, weight, causes }) => ({
+      ...RESULT_BY_WEIGHT[weight](remedy ? msg`${because} ${remedy}` : because),
+      causes,
+    }),
   ),
   uncheckedFor(resultByHost.flatMap(([host, result]) => (isGap(result) ? { ...result, host } : []))),
 ];

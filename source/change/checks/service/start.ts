@@ -5,6 +5,7 @@ import type { Millis } from '../../../base/time.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
 import { gapIn, unsupported } from '../../../host/facts/fact-gaps.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import { describeUnitFailure, type HostFacts, isContainerRunning } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { reserveObstacle, roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
@@ -31,7 +32,7 @@ import {
   mandatory,
   predictable,
   readsOn,
-  warningsAs,
+  warningsBlock,
 } from '../check.ts';
 import { factsOfHosts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
@@ -79,11 +80,12 @@ const systemdReadsWholeFile = obstacleCheck(
   (facts) => fileObstacle(facts) ?? configGap(facts),
 );
 
-const noRouteOverlaps = obstacleCheck('range-free', 'No route overlaps the IP range', (facts, { view }) => {
+const routeCheck = obstacleCheck('range-free', 'No route overlaps the IP range', (facts, { view }) => {
   const { routes } = facts;
   if (routes.known) return routeObstacle(facts, lastKnownRange(view));
   return undecidedObstacle((on) => msg`The routes of ${on} are not known: ${routes.because}.`);
 });
+const noRouteOverlaps: typeof routeCheck = (...hosts) => warningsBlock(routeCheck(...hosts));
 
 function untestedNamesObstacle(facts: HostFacts): Obstacle | null {
   const names = (launchPeers(facts) ?? []).filter((entry) => !isIp(entry) && !facts.file.resolved[entry]);
@@ -98,12 +100,12 @@ const peerListResolves = obstacleCheck(
 );
 
 /** Checks by a trial that the weave script runs on these hosts. A full disk has a check of its own, with better advice. */
-export const scriptWorks = (ids: readonly HostAddress[]): Check => ({
-  ...obstacleCheck('trial', 'The weave script works in a trial', (facts) =>
-    roomObstacle(facts)
-      ? { subject: 'trial', ...unsupported('a disk is full or read-only') }
-      : trialObstacle(facts),
-  )(ids),
+export const scriptWorks = (ids: readonly HostAddress[], { starts = true } = {}): Check => ({
+  ...obstacleCheck('trial', 'The weave script works in a trial', (facts) => {
+    if (roomObstacle(facts)) return { subject: 'trial', ...unsupported('a disk is full or read-only') };
+    // What a passed trial leaves in doubt is only about a start.
+    return !starts && knownValue(facts.trial)?.kind === 'passed' ? null : trialObstacle(facts);
+  })(ids),
   reads: readsOn(ids, 'trial'),
 });
 
@@ -121,18 +123,15 @@ export const trafficOutlastsReboot = obstacleCheck(
 /** Returns the checks that `weave reset` can run on the host. The usual facts are enough, without those of `starts`. */
 export const willReset = (id: HostAddress): readonly Check[] => [
   ...[dockerFitsWeave([id]), hasDiskSpace([id])].map((one) => ({ ...one, reads: readsOn([id]) })),
-  warningsAs('pass', scriptWorks([id])),
+  scriptWorks([id], { starts: false }),
 ];
 
-/**
- * Returns the checks that apply to any weave version. `routeCheck` is `noRouteOverlaps`, whose warnings the caller may
- * have turned into failures. A plan also runs the `predictable` ones on the files that earlier steps will write.
- */
-const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
+/** Returns the checks that apply to any weave version. A plan also runs the `predictable` ones on the files that earlier steps will write. */
+const hostAllowsStart = (ids: readonly HostAddress[]): readonly Check[] => [
   hasDiskSpace(ids),
   predictable(portsFree(ids)),
   peerListResolves(ids),
-  predictable(routeCheck),
+  predictable(noRouteOverlaps(ids)),
   predictable(mandatory(systemdReadsWholeFile(ids))),
   predictable(acceptsSettings(ids)),
 ];
@@ -150,7 +149,7 @@ export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   startFetchesNothing(ids),
   noFailureKnown(ids),
   scriptWorks(ids),
-  ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
+  ...hostAllowsStart(ids),
 ];
 
 /**
@@ -167,18 +166,14 @@ export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[
 export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check[] => [
   predictable(scriptPresent(ids)),
   stopHasImage(ids),
-  startFetchesNothing(ids),
-  ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
+  ...hostAllowsStart(ids),
 ];
 
-/**
- * Checks that weave will still start, just before a stop or start. Warnings pass, because the pre-check has
- * settled them.
- */
-export const willStillStart = (id: HostAddress): readonly Check[] =>
-  [...installedVersionStarts([id]), ...hostAllowsStart([id], noRouteOverlaps([id]))].map((startCheck) =>
-    warningsAs('pass', startCheck),
-  );
+/** Checks that weave will still start, just before a stop or start. */
+export const willStillStart = (...ids: readonly HostAddress[]): readonly Check[] => [
+  ...installedVersionStarts(ids),
+  ...hostAllowsStart(ids),
+];
 
 /**
  * Checks that systemd on each target will read all of the copied environment file. A flaw is reported for the source
@@ -212,7 +207,7 @@ export const willStartWithCopy = (
   portsFree(ids, copySource),
   hasDiskSpace(ids),
   scriptWorks(ids),
-  warningsAs('block', noRouteOverlaps(ids, copySource)),
+  noRouteOverlaps(ids, copySource),
   systemdReadsCopiedFile(ids, copySource),
 ];
 

@@ -4,7 +4,14 @@ import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.t
 import type { HostAddress } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
 import { type Check, type CheckContext, checkOn, mandatoryCheckOn, passesIf } from '../check.ts';
-import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead, withoutLeftOutHosts } from '../host-lookup.ts';
+import {
+  checkHostFacts,
+  hostsWhere,
+  isSeen,
+  lookUpHost,
+  whyNotRead,
+  withoutLeftOutHosts,
+} from '../host-lookup.ts';
 import { adviceIfSeen, describeMove } from '../membership/absent-peer.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { block, type CheckIssue, missingHosts } from '../result.ts';
@@ -23,6 +30,11 @@ const issueForUnmatchedPeers = ({ view }: CheckContext, consequence: string) => 
   return msg`${subject} in PEERS, but not in the config here. ${consequence} ${advice}`;
 };
 
+function issueIfLeftOutAndBack(context: CheckContext, id: HostAddress, consequence: string): CheckIssue {
+  if (withoutLeftOutHosts(context, [id]).length > 0 || !isSeen(context, id)) return null;
+  return msg`${hostRef(id)} was left out of this change, but runs weave again. ${consequence} Stop weave there first.`;
+}
+
 /**
  * Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is
  * left out.
@@ -31,6 +43,7 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
     return mergeIssues([
       issueForUnmatchedPeers(context, consequence),
+      ...ids.map((id) => issueIfLeftOutAndBack(context, id, consequence)),
       ...withoutLeftOutHosts(context, ids).map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return issueIfNotRead(context, id);

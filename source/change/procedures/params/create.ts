@@ -12,7 +12,7 @@ import type { HostConfig } from '../../../host/inventory.ts';
 import { NEWEST_VERSION } from '../../../host/release.ts';
 import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
 import type { Arguments, Lookups, ParamsSpec, Prompt, StoredParams } from '../../params.ts';
-import { defineState, textField } from '../../saved-state.ts';
+import { defineState, flagField, textField } from '../../saved-state.ts';
 import type { UpgradeTarget } from '../../steps/upgrade-supply.ts';
 import { networkOption, parseNetwork, restoreAddressChoice, storeAddressChoice } from './cluster-address.ts';
 import { type NewPassword, passwordParams } from './password.ts';
@@ -25,6 +25,8 @@ import { namedSource, sourceArguments, storeUpgradeTarget, upgradeParams } from 
 export type NetworkChoice = {
   readonly range?: string;
   readonly password?: NewPassword;
+  /** Set if nobody has asked for the password. It then yields to hosts that have one, or that can't encrypt. */
+  readonly isPasswordDefault?: true;
   /** The network of the hosts over which the peers connect. */
   readonly hostNetwork?: string;
 };
@@ -36,7 +38,10 @@ export type CreateChoice = NetworkChoice &
 /** The IP range that the weave script uses if none is given. */
 const DEFAULT_RANGE = BY_SCRIPT['ipalloc-range'];
 
-const createState = defineState({ range: textField('range') });
+const createState = defineState({
+  range: textField('range'),
+  isPasswordDefault: flagField('password-default'),
+});
 
 /** Addresses that no container can have: this network, loopback, link-local, multicast and reserved. */
 const SPECIAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
@@ -63,7 +68,7 @@ const requireRange = (range: string): string => {
 };
 
 const rangeOf = ({ range }: Arguments) => (typeof range === 'string' ? requireRange(range) : undefined);
-/** Whether the arguments turn encryption on. `typed` is a password that was entered at the prompt. */
+/** Whether the arguments insist on a new password. `typed` is a password that was entered at the prompt. */
 const wantsPassword = (args: Arguments): boolean =>
   Boolean(args.encrypt || args.askPassword || args.typed) || args.passwordFile !== undefined;
 
@@ -72,8 +77,8 @@ export const choosesNetwork = (args: Arguments): boolean =>
   args.range !== undefined || args.network !== undefined || wantsPassword(args);
 
 const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
-  no: {},
-  yes: { encrypt: true },
+  no: { noEncrypt: true },
+  yes: {},
   own: { askPassword: true },
 };
 
@@ -92,7 +97,7 @@ const rangeQuestion = (args: Arguments): Prompt => ({
 const encryptionQuestion = (args: Arguments): Prompt => ({
   about: () => [
     'Encrypt the traffic between the hosts?',
-    'yes: with a generated password. own: with a password that you type. no: off, unless the files on the hosts have a password.',
+    'yes: with a generated password. own: with a password that you type. no: off. A password in the files on the hosts stays.',
   ],
   label: 'Encrypt (yes, own, no)',
   toArguments: (answer) => {
@@ -170,7 +175,7 @@ const releaseQuestion: Prompt = {
   toArguments: (word) => sourceArguments(word || NEWEST_VERSION),
 };
 
-/** The parameters of `create`. All are optional, and earlier releases of the console saved none. */
+/** The parameters of `create`. All are optional. */
 export const createParams: ParamsSpec<CreateChoice> = {
   args: {
     range: {
@@ -179,7 +184,12 @@ export const createParams: ParamsSpec<CreateChoice> = {
     },
     encrypt: {
       syntax: '--encrypt',
-      description: 'encrypt the traffic, with a generated password unless you give one',
+      description: 'insist on a new password, where the default would yield to the files on the hosts',
+    },
+    noEncrypt: {
+      syntax: '--no-encrypt',
+      description: 'generate no password; anybody who reaches weave can then join',
+      conflicts: ['encrypt', 'passwordFile', 'askPassword'],
     },
     ...passwordParams.args,
     network: networkOption,
@@ -190,7 +200,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
     },
     download: { syntax: '--download <VERSION>', description: 'download and install this release of weave' },
   },
-  example: {},
+  example: { noEncrypt: true },
   validate: (args, scripts, passwords) => {
     // These calls throw if an argument is wrong.
     rangeOf(args);
@@ -199,17 +209,18 @@ export const createParams: ParamsSpec<CreateChoice> = {
     upgradeParams.validate?.(args, scripts);
   },
   resolve: (args, lookups) => {
-    const password = wantsPassword(args) ? passwordParams.resolve(args, lookups) : undefined;
+    const password = args.noEncrypt ? undefined : passwordParams.resolve(args, lookups);
+    const isPasswordDefault = password && !wantsPassword(args) ? true : undefined;
     const saved = {
       ...password?.saved,
-      ...createState.write({ range: rangeOf(args) }),
+      ...createState.write({ range: rangeOf(args), isPasswordDefault }),
       ...storeAddressChoice(args),
     };
     if (args.from === undefined && args.download === undefined) return { ...password, saved };
     return withRelease({ ...password, saved }, args, lookups);
   },
   restore: (stored) => {
-    const { range } = createState.read(stored.saved);
+    const { range, isPasswordDefault } = createState.read(stored.saved);
     // Undefined means that no range was chosen. Null is a stored field without a value, which is invalid.
     const isValid = range === undefined || (range !== null && isNumericRange(range));
     const choice = restoreAddressChoice(stored.saved);
@@ -217,6 +228,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
     return {
       range: range ?? undefined,
       password: passwordParams.restore(stored),
+      isPasswordDefault,
       hostNetwork: choice.network,
       // `upgrade` expects the script in `secret`: see `withRelease`.
       weave: upgradeParams.restore({ saved: stored.saved, secret: stored.script }),
@@ -226,7 +238,8 @@ export const createParams: ParamsSpec<CreateChoice> = {
   toArguments: (saved) => ({
     range: createState.read(saved).range ?? undefined,
     network: restoreAddressChoice(saved)?.network,
-    encrypt: passwordParams.restore({ saved }) !== undefined,
+    encrypt: passwordParams.restore({ saved }) !== undefined && !createState.read(saved).isPasswordDefault,
+    noEncrypt: passwordParams.restore({ saved }) === undefined,
     ...passwordParams.toArguments(saved),
     ...upgradeParams.toArguments(saved),
   }),

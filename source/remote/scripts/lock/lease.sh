@@ -7,6 +7,7 @@
 #
 # Arguments:  runtime folder, state folder, seconds to wait for a heartbeat, the lease files of other releases.
 # Variables:  $notice_text, if set, goes into RUNTIME.notice, which every user may read, for as long as the lease lasts.
+#             Then that file says `unfinished` if a record is left.
 # Input:      our token on one line, then a number on a line for each heartbeat. Between those, requests to write, of
 #             one line each: `write NUMBER KIND BYTES`, the value that goes with the kind, a line for `lock.log` (or
 #             empty), the new record of that many bytes. lib/lock-swap.sh explains them.
@@ -125,5 +126,5 @@ while read_line; do
   echo >>"$notice"
   reply "beat $line"
 done
-true >"$notice"
+if [ -e "$record" ]; then echo unfinished; fi >"$notice"
 reply over

@@ -63,16 +63,32 @@ it.each<[string, Record<string, Given>, RegExp]>([
   [
     'names the links that will end',
     { h2: drops('tcp'), h4: drops('tcp'), h5: drops('udp') },
-    /So does h4, and the restart will end/,
+    /^block: .*So does h4, and the restart will end/,
   ],
-  ['foresees a cut-off', everywhere(drops('tcp')), /will cut it off/],
-  ['is not sure of it for UDP', everywhere(drops('udp')), /may cut it off/],
+  ['foresees a cut-off', everywhere(drops('tcp')), /^block: .*will cut it off/],
+  ['is not sure of it for UDP', everywhere(drops('udp')), /^block: .*may cut it off/],
 ])('the check before a restart %s', (_, hosts, expected) => expect(judge(hosts)).toMatch(expected));
 
 it.each([
   ['a restart of all', maintenanceOf(five)],
   ['a reset', changeOf('wipe-peer', five, 'h2')],
 ])('%s warns, too', (_, change) => expect(judge({ h2: drops('tcp') }, change)).toMatch(/^warn/));
+
+it('is repeated in each turn, by the peer and one other', () => {
+  const stop = stepOf(maintenanceOf(five), `stop:${traceAddress('h2')}`);
+  const closed = { reaches: new Map(five.map((name) => [traceAddress(name), 'timeout'] as const)) };
+  const result = runChecks(stop.preconditions, world({ h1: closed, h2: closed })).find(
+    ({ check }) => check === 'links-return',
+  );
+  expect(`${result?.level} ${textOf(result?.because ?? '')}`).toMatch(/^block .*will cut it off/);
+  expect(five.map((name) => probeOptionsFor([stop], traceAddress(name), 0, world({})).ask?.length)).toEqual([
+    1,
+    4,
+    undefined,
+    undefined,
+    undefined,
+  ]);
+});
 
 it('tries each peer from one other', () => {
   const asked = five.map(

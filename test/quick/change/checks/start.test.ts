@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { hasWeaveData } from '../../../../source/change/checks/addresses/addresses-at-restart.ts';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { launchesLikeSource } from '../../../../source/change/checks/config/unit-files.ts';
+import { type CheckRecord, hasNoNewCause, needsNoAnswer } from '../../../../source/change/checks/result.ts';
 import { runChecks } from '../../../../source/change/checks/run-checks.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
@@ -178,7 +179,7 @@ it.each<[string, string, Given]>([
   ['', 'a Docker that allows old clients', docker('25.0.5', '1.12')],
   ['', 'weave 2.9.0 on Docker 28', { ...modern, ...docker('28.5.2', '1.24') }],
   [
-    '',
+    'warn images',
     'weave 2.8.10 on Docker 28',
     { scriptVersion: known('2.8.10'), ...docker('28.5.2', '1.24', { images: null }) },
   ],
@@ -208,13 +209,39 @@ it.each<[string, string, Given]>([
   ],
   ['warn file-read', 'a byte order mark', flaw('byte-order-mark', 'WEAVE_MTU')],
   ['warn docker-fits', 'an unknown Docker version', start({ docker: null })],
-  ['warn start-fetches', 'a pull at each start', start({ fetches: [pull] })],
-  ['warn boot-fetches', 'a pull at each boot', start({ fetches: [{ ...pull, runsAt: 'boot' }] })],
   ['warn images', 'missing images', { ...failed, ...start({ images: [] }) }],
-])('what weave may survive is decided once, in the plan: "%s" for %s', (expected, _, h2) => {
+])('what weave may survive is decided once, and also if it shows late: "%s" for %s', (expected, _, h2) => {
   expect(issues(restart, 'preflight', world({ h2 }))).toContain(expected);
-  expect(issues(restart, 'start', world({ h2 }))).toBe('');
+  expect(issues(restart, 'start', world({ h2 }))).toContain(expected);
+  const resultsOf = (id: string) =>
+    runChecks(stepOf(restart, id).preconditions, world({ h2 })).filter((one) => !needsNoAnswer(one));
+  expect(resultsOf('start').filter((one) => !hasNoNewCause(one, ...resultsOf('preflight')))).toEqual([]);
 });
+
+it('a cause that was accepted for several hosts is new only on another one', () => {
+  const doubt = start({ docker: null });
+  const result = (step: string, hosts: Record<string, Given>) =>
+    runChecks(stepOf(all, step).preconditions, world(hosts)).find(
+      ({ check }) => check === 'docker-fits',
+    ) as CheckRecord;
+  const accepted = result('preflight', { h1: doubt, h2: doubt });
+  const isKnown = (name: string) => hasNoNewCause(result(`stop:${host(name)}`, { [name]: doubt }), accepted);
+  expect(['h1', 'h2', 'h3'].map(isKnown)).toEqual([true, true, false]);
+});
+
+const download = { ...pull, command: 'curl' };
+it.each<[string, string, Given]>([
+  ['', 'a pull by weave setup, which the change tries', start({ fetches: [pull] })],
+  ['', 'that pull at each boot', start({ fetches: [{ ...pull, runsAt: 'boot' }] })],
+  ['block start-fetches', 'a download at each start', start({ fetches: [pull, download] })],
+  ['block boot-fetches', 'a download at each boot', start({ fetches: [{ ...download, runsAt: 'boot' }] })],
+  ['warn start-fetches', 'a download where weave is down', { ...failed, ...start({ fetches: [download] }) }],
+])('a start that needs a server: "%s" for %s', (expected, _, h2) =>
+  expect(issues(restart, 'preflight', world({ h2 })).match(/\w+ \w+-fetches/)?.[0] ?? '').toBe(expected),
+);
+
+it('a pull that a unit has got since the pre-check blocks the stop', () =>
+  expect(issues(restart, 'stop', world({ h2: start({ fetches: [pull] }) }))).toBe('block start-fetches'));
 
 it.each<[string, Partial<StartFacts>, string]>([
   [
@@ -239,9 +266,9 @@ it.each([
 it.each([
   ['a restart of all', all],
   ['a reset', reset],
-])('%s names a pull at each start', (_, change) =>
-  expect(said(change, 'start-fetches', { h2: start({ fetches: [pull] }) })).toContain(
-    'Each start of weave on h2 runs weave setup (/etc/w.service:7).',
+])('%s names a download at each start', (_, change) =>
+  expect(said(change, 'start-fetches', { h2: start({ fetches: [download] }) })).toContain(
+    'Each start of weave on h2 runs curl (/etc/w.service:7).',
   ),
 );
 

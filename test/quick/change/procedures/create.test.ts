@@ -105,7 +105,17 @@ describe('before a cluster is created', () => {
       'unknown nothing-runs, unknown no-ring-data !, block docker, unknown clean',
       h2({ container: unknown }, { ...leftoverFacts({ container: null, volume: null, bridge: false }) }),
     ],
-    ['a host cannot be reached over SSH', 'block host-reached', { hosts: { h5: notInspected('h5') } }],
+    ['a host cannot be reached over SSH', 'warn host-reached', { hosts: { h5: notInspected('h5') } }],
+    [
+      'no majority can be reached',
+      'block host-reached',
+      { hosts: each((name) => notInspected(name), ['h3', 'h4', 'h5']) },
+    ],
+    [
+      'no majority reaches each other',
+      'block ports',
+      { hosts: each((name) => bare(name, {}, { reaches: new Map(ids.map((id) => [id, 'timeout'])) })) },
+    ],
     [
       'a host has an older weave script',
       'block weave-version',
@@ -114,7 +124,7 @@ describe('before a cluster is created', () => {
     ['two hosts have the same machine ID', 'block unique-host', h2({ machineId: factsOf('h1').machineId })],
     [
       'connections from one host to another time out',
-      'block ports',
+      'warn host-reached',
       h2({}, { reaches: new Map([...ids.map((id) => [id, 'refused'] as const), [host('h3'), 'timeout']]) }),
     ],
     [

@@ -189,7 +189,7 @@ describe('before a peer is stopped', () => {
       const context = worldAt('18-golden-add/0-before', names)({ hosts });
       expect([issues(change, 'preflight', context), issues(change, 'stop', context)]).toEqual([
         'warn majority',
-        '',
+        'warn majority',
       ]);
     }
   });

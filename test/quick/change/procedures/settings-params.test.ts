@@ -164,10 +164,11 @@ describe('the arguments of create', () => {
   it('are asked for one after the other by the choice of the plan', () => {
     const answer = (args: Arguments, text: string) =>
       createParams.openQuestion?.(args)?.toArguments(text) ?? {};
-    expect(answer(answer({ ask: 'range' }, '192.168.0.0/16'), 'y')).toEqual({
-      range: '192.168.0.0/16',
-      encrypt: true,
-    });
+    const range = '192.168.0.0/16';
+    expect(['y', 'n'].map((word) => answer(answer({ ask: 'range' }, range), word))).toEqual([
+      { range },
+      { range, noEncrypt: true },
+    ]);
   });
 
   it.each([

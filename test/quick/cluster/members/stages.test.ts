@@ -512,12 +512,16 @@ describe('an observer', () => {
     expect(said(view)).toEqual([]);
   });
 
-  it('is left out of a change of all peers, with a warning', () => {
+  it.each([
+    ['restart-together', undefined],
+    ['password-off', 'block'],
+  ] as const)('is left out of %s, with the result %s', (kind, level) => {
     const inventory = { cluster: 'c', hosts: allHosts(view).map(({ peer }) => peer) };
-    const plan = planChange('restart-together', null, { inventory, view });
+    const plan = planChange(kind, null, { inventory, view });
     if (typeof plan === 'string') throw new Error(plan);
     expect(plan.hosts.map((host) => host.address)).toEqual(all(3));
-    expect(plan.steps({})[0]?.preconditions.map(({ id }) => id)).toContain('observers');
+    const check = plan.steps({})[0]?.preconditions.find(({ id }) => id === 'observers');
+    expect(check?.run({ now: view.at, view, readings: new Map(), saved: {} }).level).toBe(level);
   });
 
   it('is only a line of the plan where the peers restart one by one', () => {
