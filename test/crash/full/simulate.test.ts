@@ -175,7 +175,7 @@ it('notices the planted fault rest-after-fault', async () => {
 
 it('notices the planted fault old-fault-blocks beside a path that could not be tested', async () => {
   const schedule =
-    'seed 10002853 peers 3 encrypted names; 70s set-mtu anna; ran:lock-release#1 kill receiver 12s; ran:lock-release#1+11s password ben; sent:write-environment#1 mute sender h3 90s; sent:write-environment#1+11s resume ben';
+    'seed 10002853 peers 3 encrypted names; 70s set-mtu anna; sent:write-environment#1 reboot h3 150s; sent:write-environment#1+80s resume ben; 300s kill h1 30s; 311s password ben';
   expect((await simulate('--plant=old-fault-blocks', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of resumable: ',
   );
