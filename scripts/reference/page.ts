@@ -1,11 +1,12 @@
 import { createProgram } from '../../source/cli/program.ts';
 import { scenarioDescriptions } from '../../source/demo/scenario-names.ts';
+import { fileLimits, formatLimit } from '../../source/input/limits.ts';
 import { commandOptionTable, commandTable, commonOptionTable } from './commands.ts';
 import { environment, localFiles, peerFiles } from './environment.ts';
 import { exitCodeRows } from './exit-codes.ts';
 import { findingsMarkdown } from './findings.ts';
 import { keyTable, otherKeyTable } from './keys.ts';
-import { definitionTable } from './markdown.ts';
+import { definitionTable, table } from './markdown.ts';
 import { settingTables } from './settings.ts';
 
 const unused = () => {};
@@ -25,6 +26,11 @@ const referenceTables: Tables = {
   scenarios: () => definitionTable(['Scenario', 'What it shows'], Object.entries(scenarioDescriptions)),
   environment: () => definitionTable(['Variable', 'Effect'], environment),
   'local files': () => definitionTable(['On your machine', 'What it is'], localFiles),
+  'file limits': () =>
+    table(
+      ['File', 'Limit'],
+      Object.values(fileLimits).map((limit) => [limit.name, formatLimit(limit)]),
+    ),
   'peer files': () => definitionTable(['On each peer', 'What it is'], peerFiles),
 };
 
