@@ -66,14 +66,16 @@ const summary = (view: ClusterView, election: Election): StyledText => {
   return answers ? state : styled('warning', `${name} doesn't answer now. Its last report: ${state.text}`);
 };
 
-const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText => {
+const phaseLine = (name: string, { phase, quorum, up, known }: Election): StyledText => {
   if (phase === 'idle') return styled('info', `weave prime was not run on ${name} yet`);
   // Weave says "priming" on a peer that only takes part in the election of another one.
   if (phase === 'priming') return styled('info', `weave prime waits on another peer, not on ${name}`);
   const more = (quorum ?? 0) - up;
-  return more > 0
-    ? styled('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`)
-    : styled('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
+  if (more > 0) return styled('warning', `${plural(more, 'more peer')} needed: ${up} of ${quorum} are up`);
+  // A peer that is linked counts only once its vote has arrived, as in the header.
+  if ((known ?? 0) < (quorum ?? 0))
+    return styled('info', `${up} peers are linked, and prime has heard from ${known} of ${quorum} needed`);
+  return styled('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
 };
 
 /** Says which peers have received the address allocation, and which are still missing. */

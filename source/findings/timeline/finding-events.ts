@@ -149,6 +149,10 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   if (finding.peers.some((id) => id === change?.target)) return false;
   if (isMoveStillSuggested(finding, findings)) return false;
   if (finding.id === 'removed-came-back' && !isSeenHarmless(finding, view)) return false;
+  // A finding about peers that are gone vanishes for a moment while the console learns why they are gone.
+  const isAboutAbsence = traitsOf(finding).absence !== undefined || finding.symptom === 'down';
+  if (isAboutAbsence && peers.some(({ id, host }) => finding.peers.includes(id) && !currentReport(host)))
+    return false;
   const kind = kindOf(finding);
   const ofSameKind = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return ofSameKind.length === 0;

@@ -205,6 +205,20 @@ it('does not take silence for the end of a problem, nor for a lost quorum', () =
   expect(all.filter((line) => /^good|quorum/i.test(line))).toEqual([]);
 });
 
+it.each([
+  ['its first poll is still out', null],
+  ['SSH times out', silent()],
+  ['its weave is stopped', down],
+])('does not call a peer back whose link error has gone, while %s', (_, poll) => {
+  const errors = mesh(4, { 0: noLink('no-route'), 1: noLink('no-route', 1), 2: noLink('no-route', 2) });
+  const retrying = mesh(
+    4,
+    every(3, (id) => ({ sees: [0, 1, 2], connections: others(id, 3).map((to) => live(to)) })),
+  );
+  const lines = between(withPoll(errors, null, 3), withPoll(retrying, poll, 3));
+  expect(lines.filter((line) => line.includes('Solved'))).toEqual([]);
+});
+
 it('warns of nothing while peers come back one by one', () => {
   const steps = [[0, 1, 2, 3], [1, 2, 3], [2, 3], [3], []].map((away) =>
     withPoll(mesh(4), silent(), ...away),
