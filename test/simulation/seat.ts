@@ -107,6 +107,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     const confirmed = [step, ...steps.slice(run.at + 1).filter(isLater)];
     if (confirmed.some(({ id }) => ['reset', 'evidence'].includes(id)))
       for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
+    if (step.id === 'evidence') turn.marked = new Set();
     [confirmedStep, turn.decidedAt] = [step.id, history.now()];
     turn.mayStayStopped = mayStayStopped(confirmed);
     turn.permits = [

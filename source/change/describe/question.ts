@@ -1,7 +1,7 @@
 import { lowerFirst } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { laterTurns } from '../engine/confirmed-steps.ts';
+import { laterTurns, wordToType } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
@@ -73,7 +73,7 @@ export const buildConfirmation = (
   return {
     question: renderForRun(run, msg`${questionTitle(run, step, asked)}${rest}?`),
     shown: effectsForLog(run, confirmed),
-    ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
+    ...(wordToType(run, step) !== undefined && { typed: step.confirmWord }),
     // The question was about several hosts, but the operator answered it for the first one only.
     ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
   };

@@ -123,3 +123,7 @@ export const withLaterTurns = (
     ...shown,
     ...laterTurns(run, step, shown).map((later) => [later.id, fingerprint(later, context)] as const),
   ]);
+
+/** Returns the word to type for a step, if any. Whoever has just typed it to vouch for a fact doesn't type it again. */
+export const wordToType = ({ typedWord }: Run, { confirmWord, action }: Step): string | undefined =>
+  action.kind !== 'human' && confirmWord === typedWord ? undefined : confirmWord;

@@ -6,7 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
-import type { AwaitedApplication, CheckRecord, CheckResult } from '../checks/result.ts';
+import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
 import type { JointDrain } from '../hooks/joint-drain.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -163,7 +163,7 @@ export type Run = {
   /** Like `acknowledged`, for warnings about a file: each content is accepted once, for all hosts that get it. */
   readonly accepted: readonly Secret[];
   /** The overridden checks, by `STEP/CHECK`: the check's result and the operator's `reason`. */
-  readonly overridden: ReadonlyMap<string, CheckResult & { readonly reason: string }>;
+  readonly overridden: ReadonlyMap<string, CheckRecord & { readonly reason: string }>;
   readonly lock: LockState;
   /** The highest confirmation id or attempt number so far. No number is used twice. */
   readonly lastNumber: number;
@@ -182,6 +182,8 @@ export type Run = {
   readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
   /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
+  /** The word that the operator has typed for a manual step, in this session. */
+  readonly typedWord?: string;
   /** The steps at which the operator went on without an application, in this session. */
   readonly waivedAt?: readonly string[];
   /** Why the final check was repeated, in this session. See `retest.ts`. */

@@ -15,7 +15,7 @@ import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { watchEffects } from './after-start.ts';
-import { withLaterTurns } from './confirmed-steps.ts';
+import { withLaterTurns, wordToType } from './confirmed-steps.ts';
 import { onHookOutcome, withPutBackFirst, withStaleDrains } from './drain.ts';
 import { evaluateStep } from './evaluate-step.ts';
 import { returnFromFallback } from './fallback.ts';
@@ -117,7 +117,8 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return ignoreEvent(run);
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
     return ignoreEvent(run);
-  if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return ignoreEvent(run);
+  const word = wordToType(run, step);
+  if (word !== undefined && event.typed !== word) return ignoreEvent(run);
   // If any reading is too old, ignore the confirmation and read again. `waitFactor` allows more time for slow hosts.
   const renewals = renewReadingsEffects(
     step,
@@ -137,7 +138,8 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
     const answer = { shown: phase.shown, confirmedGroup, confirmed };
     return withEffects(withPhase(run, { phase: 'checking', since: now, answer }), readHostsEffect(step));
   }
-  return executeStep({ ...run, confirmedGroup }, step, now, phase, { confirmed });
+  const typedWord = step.action.kind === 'human' ? word : run.typedWord;
+  return executeStep({ ...run, confirmedGroup, typedWord }, step, now, phase, { confirmed });
 };
 
 /** Writes `entry` to the journal, and evaluates the current step again. */

@@ -115,7 +115,7 @@ export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
   return checkStep({
     id: CONFIRM_DEAD_ID,
     title: msg`Confirm that ${deadPeerRef(removal)} is ${hasNoHost ? 'gone' : 'dead'}`,
-    why: `A ${hasNoHost ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses.`,
+    why: `A ${hasNoHost ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses. Once you confirm, the peers mark it as removed.`,
     preconditions: noSignOfLife(id, hostAddresses(others)),
     confirmWord: isPeerName(id) ? id : (confirmWord ?? id),
     action: {
@@ -138,6 +138,8 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig): Step => {
     why: 'The mark stops a second removal, and shows if the peer comes back.',
     ifLeftOut: msg`${hostRef(on)} gets no mark. The marks on the other peers are enough`,
     preconditions: canRunAsRoot(on),
+    // The question whether the peer is dead announces the marks.
+    confirmedEarlier: ({ doneByHand }) => doneByHand?.has(CONFIRM_DEAD_ID) === true,
     action: commandAction(
       (context) => {
         const { peerName: name, executor, nickname } = removalState.read(context.saved);

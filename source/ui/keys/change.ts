@@ -5,6 +5,7 @@ import type { ChangeAction } from '../../change/describe/panel.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
 import { describeGivingUp, describeGoingOn, describeMoving } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
+import { wordToType } from '../../change/engine/confirmed-steps.ts';
 import { slowDrains } from '../../change/engine/joint-outage.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
 import type { Run } from '../../change/engine/run.ts';
@@ -57,10 +58,11 @@ const confirm = (current: StepKeyContext, scope: keyof typeof scopeFields) => {
   const confirmationId = pendingConfirmationId(snapshot);
   if (confirmationId === null) return;
   const event = { kind: 'confirmed', confirmationId, ...scopeFields[scope] } as const;
-  if (step.confirmWord === undefined) return sendIfStillCurrent(current, event);
+  const word = wordToType(snapshot.run, step);
+  if (word === undefined) return sendIfStillCurrent(current, event);
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
   const onAnswer = (typed: string) => sendIfStillCurrent(current, { ...event, typed }, isStillAsked);
-  ui.ask({ about: [], ...confirmWordField(step.confirmWord, 'confirm'), onAnswer });
+  ui.ask({ about: [], ...confirmWordField(word, 'confirm'), onAnswer });
 };
 
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */

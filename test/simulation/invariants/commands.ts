@@ -31,6 +31,8 @@ export type Turn = {
   drained?: readonly Host[];
   /** When the console was killed, or told to pause. A drain that is confirmed later takes that back, unless it only renews one. */
   leftAt?: number;
+  /** Set once the person has confirmed a death, which covers one mark on each peer. It has the peers that got theirs. */
+  marked?: Set<Host>;
   hasPutBack?: boolean;
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
@@ -77,7 +79,9 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     if (isPutBack) turn.hasPutBack = true;
     const isNewDrain = isDrain && (turn.hasPutBack || !isDrained(host));
     if (isNewDrain && (turn.decidedAt ?? 0) > (turn.leftAt ?? Infinity)) turn.leftAt = undefined;
-    const isCovered = covered.delete(`${change.id} ${host.id} ${name}`);
+    const isFirstMark = name === 'mark-reclaimed' && turn.marked?.has(host) === false;
+    if (isFirstMark) turn.marked?.add(host);
+    const isCovered = covered.delete(`${change.id} ${host.id} ${name}`) || isFirstMark;
     if (
       permit &&
       turn.mayStayStopped &&

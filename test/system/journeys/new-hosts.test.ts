@@ -77,6 +77,9 @@ it('replaces a dead peer, and then lists the dead host last among those to add',
   const warning = /only missing peer|refuses SSH/;
   await walk(screen, { warning, upTo: /^Replace dead peer/ });
   await screen.until(/Reclaim h3.s addresses.*can.t be undone/);
+  await walk(screen, { warning, upTo: /^Confirm that h3/ });
+  // That answer covers the marks, and the name that is typed for it also holds for rmpeer.
+  expect(await walk(screen, { warning, upTo: /^Reclaim/ })).toMatchObject({ steps: 1 });
   await walk(screen, { warning });
   expect(await statusAfter(demo)).toMatchObject(healthy(addresses(1, 2, 4)));
   screen.type('\r');

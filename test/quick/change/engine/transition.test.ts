@@ -222,6 +222,22 @@ describe('a step starts', () => {
     expect(d.ran).toEqual(['a']);
   });
 
+  it.each([
+    ['without the word that was just typed for a manual step', 'h3', ['b']],
+    ['not without another word than that one', 'h4', []],
+  ])('%s', (_, confirmWord, ran) => {
+    const d = start(
+      stepOf('a', { ...byHand, confirmWord: 'h3', postconditions: [] }),
+      stepOf('b', { confirmWord }),
+    );
+    d.see(todo);
+    d.confirm({ typed: 'h3' });
+    d.see(todo);
+    d.see(todo);
+    d.confirm();
+    expect(d.ran).toEqual(ran);
+  });
+
   it('not if its command can not be made, whatever is overridden', () => {
     const d = start(stepOf('a', { action: { kind: 'command', command: () => null } }));
     d.see(todo);
