@@ -5,11 +5,16 @@ import { width } from '../../base/text/width.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { summarizeAddressChanges } from '../affected/address-changes.ts';
 import { summarizeDowntimes } from '../applications/downtimes.ts';
-import { loggedAcceptances, planWarnings } from '../history/acceptances.ts';
+import {
+  acceptedWarnings,
+  inheritedAcceptances,
+  planWarnings,
+  summarizeOverrides,
+} from '../history/acceptances.ts';
 import { loggedDowntimes, loggedJointOutages, loggedOutages } from '../history/log-reader.ts';
 import { readLoggedUndo } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
-import { finalClosedEntry } from '../history/sessions.ts';
+import { finalClosedEntry, foreignHandovers } from '../history/sessions.ts';
 import { describeJointOutages, summarizeOutages } from '../outages/describe.ts';
 import { fitRow, type Summary } from '../row.ts';
 import { type LabeledValue, recordFacts, warningFacts, withoutEmptyValues } from './record.ts';
@@ -38,7 +43,7 @@ function listSteps(say: Say, titles: readonly Message[]): string {
 }
 
 /** Returns the rows of a finished change that say which steps ran, and which a person skipped. */
-function stepFacts(record: ChangeRecord, say: Say): readonly LabeledValue[] {
+function stepFacts(record: ChangeRecord, log: readonly JournalEntry[], say: Say): readonly LabeledValue[] {
   const ran = record.steps.filter(({ hosts, confirmed, wasDone, wasSkipped, wasUncertain, isHostWork }) => {
     const wasSent = hosts.length > 0;
     // A step that only checks is done, too, but has changed nothing.
@@ -48,6 +53,7 @@ function stepFacts(record: ChangeRecord, say: Say): readonly LabeledValue[] {
   const skipped = record.steps
     .filter(({ wasSkipped }) => wasSkipped)
     .map(({ heading, wasDone }) => (wasDone ? msg`${heading} (in part)` : heading));
+  const skippedElsewhere = foreignHandovers(log).flatMap((handover) => handover.skipped);
   const ifNoneRan = record.doneElsewhere.length > 0 ? '' : 'none was needed';
   return withoutEmptyValues([
     [
@@ -57,19 +63,31 @@ function stepFacts(record: ChangeRecord, say: Say): readonly LabeledValue[] {
         ran.map(({ heading }) => heading),
       ) || ifNoneRan,
     ],
-    ['Skipped', listSteps(say, skipped)],
+    ['Skipped', [...new Set([...skippedElsewhere, listSteps(say, skipped)])].filter(Boolean).join(', ')],
   ]);
 }
 
-/** Returns the rows about warnings. A finished change only counts those of its plan, and says what came of it instead. */
+/**
+ * Returns the rows about warnings. A finished change only counts those of its plan, and says what came of it instead. Those
+ * from before a resume are only counted, since the hosts may have changed meanwhile.
+ */
 function acceptanceFacts(
   { end, problems }: ChangeRecord,
   log: readonly JournalEntry[],
 ): readonly LabeledValue[] {
   const past = end === 'finished' ? planWarnings(log) : [];
-  const others = loggedAcceptances(log, problems?.kind).filter((text) => !past.includes(text));
-  const count = past.length > 0 ? `${plural(past.length, 'warning')} of the plan; see the log` : '';
-  return withoutEmptyValues([...warningFacts(others), ['Accepted', count]]);
+  const others = acceptedWarnings(log, problems?.kind).filter((text) => !past.includes(text));
+  const inherited = inheritedAcceptances(log).length;
+  const counts = [
+    past.length > 0 && `${plural(past.length, 'warning')} of the plan`,
+    inherited > 0 &&
+      `${inherited === 1 ? '1 warning or override' : `${inherited} warnings or overrides`} before the resume`,
+  ].filter(Boolean);
+  return withoutEmptyValues([
+    ...warningFacts(others),
+    ...summarizeOverrides(log).map((text): LabeledValue => ['Overridden', text]),
+    ['Accepted', counts.length > 0 ? `${counts.join(', ')}; see the log` : ''],
+  ]);
 }
 
 /** Returns the rows of the last screen, without the log and the undo. */
@@ -96,7 +114,7 @@ export function noteFacts(
   const isFinishedHere = end === 'finished' && endedBy === undefined;
   return [
     ...recordFacts(brief, { isBrief: true }),
-    ...(isFinishedHere ? stepFacts(record, say) : []),
+    ...(isFinishedHere ? stepFacts(record, log, say) : []),
     ...acceptanceFacts(record, log),
   ];
 }

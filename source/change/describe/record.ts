@@ -120,8 +120,8 @@ const verificationLines = (step: RecordedStep): readonly string[] => {
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
   const onlyChecks = hosts.length === 0 && confirmed.length === 0 && !step.isHostWork;
-  // For such a step, `verified` includes accepted and overridden checks, so they are only counted.
-  if (onlyChecks) return [`Checks run: ${verified.length}`];
+  // For such a step, `verified` includes accepted and overridden checks, which have verified nothing.
+  if (onlyChecks) return [];
   return [
     ...sent,
     verifiedOnEach

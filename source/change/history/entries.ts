@@ -159,8 +159,13 @@ const withDetails = (entry: RunJournalEntry, run: Run): RunJournalEntry => {
   if (entry.kind === 'uncertain' && phase?.phase === 'uncertain')
     return { ...entry, title: currentTaskTitle(run), parts: { ...entry.parts, ...titleParts(run) } };
   if (entry.kind !== 'override') return entry;
-  const problem = run.overridden.get(`${entry.step}/${entry.check}`)?.because;
-  return { ...entry, problem: loggedText(run, problem), parts: entryParts({ problem }) };
+  const { because: problem, title } = run.overridden.get(`${entry.step}/${entry.check}`) ?? {};
+  return {
+    ...entry,
+    problem: loggedText(run, problem),
+    title: loggedText(run, title),
+    parts: entryParts({ problem, title }),
+  };
 };
 
 /** Gives the entry that ends a step the title of its task, if that is no longer the logged one. */

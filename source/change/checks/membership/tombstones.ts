@@ -52,12 +52,14 @@ const checkTombstones = (
 /** Creates a check of the tombstones on one host. */
 const tombstoneCheck = checkFactory(checkTombstones, (on) => [on]);
 
-/** Checks that the host `on` keeps no tombstone for this address. */
-export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
-  tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) => {
+/** Checks that the host `on` keeps no tombstone for this address. Few hosts ever had one, so a pass isn't shown. */
+export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check => ({
+  ...tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) => {
     if (!marks.some((mark) => mark.address === address)) return null;
     return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
-  });
+  }),
+  isQuiet: true,
+});
 
 /** Checks that the host `on` keeps no tombstone for these peer names. */
 export const namesUnmarked = (

@@ -163,18 +163,83 @@ it('undoes a new file by deleting it, and a command that changed nothing not at 
   ]);
 });
 
-it('shows an override on the done screen', () => {
-  const overridden = new Map([
-    [
-      'preflight/ports',
-      { level: 'block' as const, because: msg`${hostRef('10.77.0.16')} is cut off.`, reason: 'seen' },
-    ],
-  ]);
+it.each([
+  [['ports'], 'Overridden    The check "h6 is fit for ports". Reason: seen'],
+  [['ports', 'disk', 'docker'], 'Overridden    3 checks. Reason: seen'],
+])('sums up the overrides of %j in the note, and has them whole in the record', (checks, row) => {
+  const h6 = hostRef(host('h6'));
+  const overridden = new Map(
+    checks.map((check) => [
+      `preflight/${check}`,
+      {
+        check,
+        title: msg`${h6} is fit for ${check}`,
+        mandatory: false,
+        level: 'block' as const,
+        because: msg`${h6} is cut off.`,
+        reason: 'seen',
+      },
+    ]),
+  );
   const change = adding({ decided: { acknowledged: new Map(), accepted: [], overridden } }).until(
     'end',
     'done',
   );
-  expect(shownOf(change)).toContain('Overridden: ports. Reason: seen (The check said: h6 is cut off.)');
+  expect(shownOf(change)).toContain(row);
+  expect(shownOf(change)).not.toContain('is cut off');
+  expect(logged(change).accepted).toContain(
+    'Overridden: "h6 is fit for ports". Reason: seen (The check said: h6 is cut off.)',
+  );
+});
+
+describe('a peer that was away at the start, and is back at the resume', () => {
+  const because = msg`Weave on ${hostRef(host('h4'))} doesn't answer. It is left out.`;
+  const check = `seen:${host('h4')}`;
+  const warning = { check, title: 'h4 answers', mandatory: false, level: 'warn', because } as const;
+  const pausedWithoutH4 = () => {
+    const decided = {
+      acknowledged: new Map([[`preflight/${check}`, warning]]),
+      accepted: [],
+      overridden: new Map(),
+    };
+    const change = adding({ decided }).until(list('h2'), 'ready').until(list('h2'), 'running');
+    change.send({ kind: 'pause' });
+    change.toQuestion();
+    return change;
+  };
+
+  it('is not called left out on the screen of the resume', () => {
+    const view = {
+      kind: 'left-behind',
+      whose: 'other',
+      evidence: [],
+      record: lockOf(pausedWithoutH4()),
+    } as const;
+    const screen = screenOf({ at: { screen: 'lock' }, lock: { view } });
+    expect(screen).toContain('Weave on h4 did not answer at that time.');
+    expect(screen).not.toContain('left out');
+  });
+
+  it.each([
+    ['same', '1 warning of the plan; see the log'],
+    ['another', '1 warning or override before the resume; see the log'],
+  ])('nor in the note or the record: %s log', (which, count) => {
+    const first = pausedWithoutH4();
+    const log = which === 'same' ? first.snapshot().log : [];
+    const change = adding({ fixture: first.fixture, resumes: { lock: lockOf(first), log } }).until(
+      'end',
+      'done',
+    );
+    expect(shownOf(change)).toContain(count);
+    expect([shownOf(change), ...changeMarkdown(logged(change))].join('\n')).not.toMatch(/left out/i);
+  });
+
+  it('is named in the note of another log if it has missed a step', () => {
+    const first = pausedWithoutH4();
+    const handover = { ...lockOf(first).step?.handover, skipped: ['Update PEERS on h1'] };
+    const change = adding({ fixture: first.fixture, resumes: { lock: lockOf(first, handover), log: [] } });
+    expect(shownOf(change.until('end', 'done'))).toContain('Skipped       Update PEERS on h1');
+  });
 });
 
 it('says of a prime that nobody watches any more that it goes on', () => {
