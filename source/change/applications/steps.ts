@@ -117,6 +117,6 @@ export const finalRestoreSteps = (change: ChangeScope): readonly Step[] =>
   repeatedRestores('names-late', hostsToRestore(restartedHosts(change.turns), change), change);
 
 export function withRestoreReads(finalCheck: Step, change: ChangeScope): Step {
-  const ids = hostAddresses(hostsToRestore(restartedHosts(change.turns), change));
+  const ids = hostAddresses(change.hosts).filter((id) => needsRestore(change.saved, id));
   return alsoReading(finalCheck, readsOn(ids, 'names', 'applications'));
 }
