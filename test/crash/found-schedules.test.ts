@@ -530,6 +530,36 @@ it.each([
     'anna sees finished',
   ],
   [
+    'a resume reaches a new host at its address in PEERS, if the login on record is out of reach',
+    'seed 131085 peers 3 names two-networks literal; 70s replace anna h2,h4; ran:weave-reset#1 crash anna',
+    'Replace web2.a.example with web4.a.example: done',
+  ],
+  [
+    'no sync is advised while it would decide about two hosts at once',
+    'seed 10004533 peers 4 names literal colleague; seen:calm#1+0s hand-remove h3; seen:calm#1+20s hand-reboot h3; seen:calm#2+0s hand-add-short h3; seen:calm#2+20s hand-remove-halfway h1; seen:calm#2+40s hand-reboot h1',
+    'A sync would also decide whether',
+  ],
+  [
+    "a removed host that can't be compared is added or reset, as a person decides",
+    'seed 10007206 peers 3 spares 2 names literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+0s die h4; seen:calm#3+0s reimage h4; seen:calm#3+20s hand-add-halfway h4; seen:calm#3+40s hand-remove-halfway h2',
+    'dora plans add-peer 10.0.0.4',
+  ],
+  [
+    'the same if no PEERS names it',
+    'seed 10007239 peers 3 spares 2 names literal colleague; seen:calm#1+0s hand-add-halfway h4; seen:calm#1+20s hand-add-short h5; seen:calm#2+0s die h5; seen:calm#3+0s reimage h5; seen:calm#3+20s hand-add-short h5; seen:calm#3+40s hand-remove-halfway h2',
+    'dora plans add-peer web5.a.example',
+  ],
+  [
+    'a host without addresses that half of the peers list is not synced back in',
+    'seed 131193 peers 4 literal colleague; seen:calm#1+0s die h2; seen:calm#2+20s new-machine h2; seen:calm#2+40s hand-add-halfway h2; seen:calm#3+20s hand-remove-halfway h2; seen:calm#3+40s hand-reboot h2; seen:calm#3+60s hand-remove-halfway h4',
+    'anna plans remove-peer 10.0.0.2',
+  ],
+  [
+    'the sync that is to list a host everywhere has a source that lists it',
+    'seed 20 peers 3 spares 2 literal colleague; seen:calm#1+0s remove anna h2; seen:calm#2+0s hand-add h2; seen:calm#4+20s hand-add-short h5',
+    'If it is meant to be a peer: weave-console sync h5',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

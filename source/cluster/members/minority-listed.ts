@@ -8,7 +8,8 @@ import { hostsInState } from '../rules/rule.ts';
 
 /**
  * Finds the members that some PEERS names, and that most other members leave out while they list each other. An add by
- * hand ends so, and so does a removal by hand after a reboot. Lists that rely on weave's discovery have no such core.
+ * hand ends so, and so does a removal by hand after a reboot. In a tie, only addresses of its own speak for a member,
+ * since a reset gives them away. Lists that rely on weave's discovery have no such core.
  */
 export const findMinorityListed = memoize(
   ({ peers, roster, results, identities, space }: ClusterView): readonly HostAddress[] => {
@@ -25,7 +26,9 @@ export const findMinorityListed = memoize(
       members.map(({ id }) => id),
       (id) => {
         const others = lists.filter(({ on }) => on !== id);
-        return 2 * others.filter(({ hosts }) => hosts.has(id)).length < others.length ? 'rare' : 'core';
+        const lead = 2 * others.filter(({ hosts }) => hosts.has(id)).length - others.length;
+        const ownsNothing = members.some((one) => one.id === id && one.ipam.owned === 0);
+        return lead < 0 || (lead === 0 && others.length > 0 && ownsNothing) ? 'rare' : 'core';
       },
     );
     const listsWithCore = lists.filter(({ on, hosts }) => core.every((id) => id === on || hosts.has(id)));

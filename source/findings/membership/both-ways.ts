@@ -3,7 +3,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
-import { fixedPeers, outsidersIn, undecidedMembers, undecidedPeers } from '../../cluster/members/queries.ts';
+import { fixedPeers, outsidersIn, undecidedPeers } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
@@ -92,21 +92,29 @@ export function withAddByHandHint<Found extends RawFinding>(view: ClusterView, f
   return { ...finding, remedy: msg`${finding.remedy} ${hint}` };
 }
 
+function describeChoice(view: ClusterView, first: HostAddress, undecided: readonly HostAddress[]): Message {
+  // One sync can't suit several hosts, which may each be meant to go another way.
+  const joined = undecided.length > 1 ? undecided.find((id) => hasJoined(view, id)) : undefined;
+  if (joined)
+    return msg`A sync would also decide whether ${listHosts(undecided)} are peers. Decide about ${hostRef(joined)} first. ${bothWays(joined)}`;
+  const isMember = view.peers.some(({ id }) => id === first);
+  const { listing, lacking } = listingPeers(view, first);
+  const best = advisedSyncSource(view) ?? hostsInState(view.results.get(peerListRule.id), 'ok')[0];
+  // Only a file that has the member can list it elsewhere.
+  const source = isMember && best && lacking.includes(best) ? (listing[0] ?? first) : best;
+  const sync = consoleCommand('sync', ...(source ? [hostRef(source)] : []));
+  const host = hostRef(first);
+  return isMember
+    ? msg`A sync also lists ${host} on all peers. To take it out first: ${consoleCommand('remove', host)}. If it is meant to be a peer: ${sync}.`
+    : msg`A sync also takes ${host} out of PEERS. If it is to stay out: ${sync}. If not, add it first: ${consoleCommand('add', host)}.`;
+}
+
 /** Turns the advice to sync into a choice, while a sync would also decide whether some host is in or out. */
 export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView, finding: Found): Found {
   const undecided = finding.suggestedChange?.kind === SUGGEST_SYNC.kind ? undecidedPeers(view) : [];
   const [first] = undecided;
   if (first === undefined) return finding;
-  const source = advisedSyncSource(view) ?? hostsInState(view.results.get(peerListRule.id), 'ok')[0];
-  const sync = consoleCommand('sync', ...(source ? [hostRef(source)] : []));
-  const host = hostRef(first);
-  const choice = view.peers.some(({ id }) => id === first)
-    ? msg`A sync also lists ${host} on all peers. To take it out first: ${consoleCommand('remove', host)}. If it is meant to be a peer: ${sync}.`
-    : msg`A sync also takes ${host} out of PEERS. If it is to stay out: ${sync}. If not, add it first: ${consoleCommand('add', host)}.`;
+  const choice = describeChoice(view, first, undecided);
   const others = finding.setting === peerListRule.subject ? adviseOnOtherPeers(view, undecided) : '';
-  // Scripts rely on the fix for a PEERS that still lists a removed host. That sync stops nothing, and brings nobody back.
-  const keepsFix =
-    finding.setting === peerListRule.subject && undecidedMembers(view).length === 0 && others === '';
-  const suggestedChange = keepsFix ? finding.suggestedChange : undefined;
-  return { ...finding, suggestedChange, isEffect: true, remedy: msg`${choice}${others}` };
+  return { ...finding, suggestedChange: undefined, isEffect: true, remedy: msg`${choice}${others}` };
 }

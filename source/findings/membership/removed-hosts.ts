@@ -140,9 +140,14 @@ const FIND_MACHINE = 'Find its machine by weave status peers, and stop weave the
 
 /** Describes a returned peer that shows no ring. If the peers list it again and see it, it has probably been added. */
 function describeUncomparedPeer(context: FindingContext, returned: ReturnedPeer) {
-  const { address, seenBy } = returned;
+  const { address, seenBy, isMember } = returned;
   const isTakenBack = seenBy.length > 0 && stageOf(context, address).stage === 'member';
-  const ifStale = msg`If it has its old data: ${consoleCommand('reset', hostRef(address))}.`;
+  const host = hostRef(address);
+  // A reset would stop a host that may be at work, so it is never the only advice.
+  const choice =
+    isMember || isTakenBack
+      ? 'The console then compares them.'
+      : msg`If it has its old data: ${consoleCommand('reset', host)}. If it was reinstalled, and is meant to be a peer: ${consoleCommand('add', host)}.`;
   return {
     severity: isTakenBack ? 'warning' : 'critical',
     title: msg`${nameReturnedPeer(returned)} was removed as dead, and runs weave again`,
@@ -151,7 +156,7 @@ function describeUncomparedPeer(context: FindingContext, returned: ReturnedPeer)
     remedy:
       address === NO_HOST
         ? FIND_MACHINE
-        : msg`Check that the host is in the config, and that SSH and weave answer there. ${ifStale}`,
+        : msg`Check that the host is in the config, and that SSH and weave answer there. ${choice}`,
   } as const;
 }
 

@@ -101,6 +101,23 @@ export const hostsAsRecorded = (
   return result;
 };
 
+/**
+ * Returns the addresses from which the new hosts of a change are linked, where this console lacks those hosts. The login
+ * in the record may be in a network that only its writer reaches.
+ */
+export function linkedNewHosts(
+  view: ClusterView,
+  { procedure, target, newHosts, step }: LockRecord,
+): readonly string[] {
+  const links = view.reports.flatMap(({ report }) => report.connections).filter(({ peer }) => peer !== null);
+  const isWatched = (word: string) => view.identities.hostOf(word) !== null;
+  return addedHosts(runningChange(procedure, target, newHosts)).flatMap((id) => {
+    const entry = hostPart(savedEntry(step?.notes ?? {}, id));
+    const isLinked = links.some(({ address }) => hostPart(address) === entry);
+    return entry !== id && isLinked && !isWatched(id) && !isWatched(entry) ? entry : [];
+  });
+}
+
 /** Makes a session call the hosts as a lock record does, and waits until they were read under those addresses. */
 export const adoptRecordedNames = async (session: Session, record: LockRecord): Promise<void> => {
   const { inventory, view } = session.snapshot();

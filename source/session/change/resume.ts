@@ -18,7 +18,7 @@ import {
   type StartResult,
   type TypedConsent,
 } from './model.ts';
-import { adoptRecordedNames } from './recorded-names.ts';
+import { adoptRecordedNames, linkedNewHosts } from './recorded-names.ts';
 import { withRecordedVoters } from './recorded-voters.ts';
 import { whyNotResumable } from './resumable.ts';
 import { startLockedChange } from './start.ts';
@@ -119,6 +119,7 @@ export const resumeUnfinishedChange = async (
 
   // 3. Watch the hosts of the change, under the addresses that the record has for them.
   await followMovedHost(addressChangeOf(kind, params));
+  for (const address of linkedNewHosts(session.snapshot().view, record)) await prepareHost(address);
   await adoptRecordedNames(session, record);
   // Before weave runs, only the lock record says which hosts the new cluster has.
   const isCreation = procedures[kind].members === 'new';

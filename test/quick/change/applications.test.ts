@@ -207,6 +207,14 @@ describe('the plan', () => {
     ],
   ])('names %s', (_, change, lines, text) => expect(page(change, lines)).toMatch(text));
 
+  it.each([
+    ['blocks a removal', remove, 'block'],
+    ['only warns before a maintenance', maintain, 'warn'],
+  ])('a unit that would start weave %s', (_, change, level) => {
+    const check = stepOf(change, 'preflight').preconditions.find(({ id }) => id === 'starters');
+    expect(check?.run(contextAt(0, timer)).level).toBe(level);
+  });
+
   it.each<[string, typeof restart, Lines]>([
     [
       'the link that the removal disables',
