@@ -75,7 +75,6 @@ const notSimulated = [
   // Their containers are never new, and none outlives a reset.
   'new-containers',
   'unattached-container',
-  'stopped-proxy-containers',
   'reset-proof-containers',
   // They have openvswitch, an iptables with fixed answers, and no process of Docker.
   'openvswitch',
