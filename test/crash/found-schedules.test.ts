@@ -261,7 +261,7 @@ it.each([
   ],
   [
     'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
-    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 25s; ran:lock-release#1+0.1s add ben h5; sent:write-environment#1+0.1s restore sender',
+    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 110s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
     'give all the same WEAVE_PASSWORD',
   ],
   [
@@ -466,12 +466,12 @@ it.each([
   ],
   [
     'a resumed change of the password finishes without the only host that got it',
-    'seed 10002267 peers 3; 70s password-from-file anna; ran:write-environment#1 lie-garbage receiver 20s; ran:write-environment#1 crash sender; ran:write-environment#1+11s resume cleo',
+    'seed 10002267 peers 3; 70s password-from-file anna; ran:write-environment#1 reboot receiver 200s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume cleo',
     /10.0.0.1 was left out, and the next host lacks the password.*sees finished/s,
   ],
   [
     'the limit: an old fault on a path that the first test could not try blocks the final check',
-    'seed 10002853 peers 3 encrypted names; 70s set-mtu anna; ran:lock-release#1 kill receiver 12s; ran:lock-release#1+11s password ben; sent:write-environment#1 mute sender h3 90s; sent:write-environment#1+11s resume ben',
+    'seed 10002853 peers 3 encrypted names; 70s set-mtu anna; sent:write-environment#1 reboot h3 150s; sent:write-environment#1+80s resume ben; 300s kill h1 30s; 311s password ben',
     'dora gives up. summary blocked: Large packets are lost between db1.a.example and web3.a.example',
   ],
   [

@@ -35,6 +35,10 @@ const warningId = ({ check, key, because }: CheckRecord): string =>
 /** The keys of a running change, for any kind of person. It tells the judges what that person has seen and answered. */
 export const takeSeat = (change: ActiveChange, { turn, process, history, log, addressOf }: SeatParts) => {
   const accepted = new Set([...change.snapshot().run.acknowledged.values()].map(warningId));
+  const causesOf = (warning: CheckRecord) =>
+    partsOfResult(warning).flatMap(({ causes }) => causes ?? warningId(warning));
+  const isAccepted = (warning: CheckRecord) =>
+    accepted.has(warningId(warning)) || causesOf(warning).every((cause) => accepted.has(cause));
   let [place, since] = ['', 0];
   let { lock } = change.snapshot().run;
   let confirmedStep: string | null = null;
@@ -75,8 +79,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
       .flatMap((one) => runChecks(one.preconditions, context, one.on))
       .filter(
         (result) =>
-          !['pass', 'unchecked'].includes(result.level) &&
-          !(result.level === 'warn' && accepted.has(warningId(result))),
+          !['pass', 'unchecked'].includes(result.level) && !(result.level === 'warn' && isAccepted(result)),
       )
       .map(({ because }) => render(because));
   };
@@ -132,7 +135,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     waited: () => process.now() - since,
     accept: (warning: CheckRecord): void => {
       const { check, because } = warning;
-      accepted.add(warningId(warning));
+      for (const id of [warningId(warning), ...causesOf(warning)]) accepted.add(id);
       history.accepted.add(check);
       noteAnswer(
         'a',

@@ -2,6 +2,7 @@ import { mostCommon } from '../../base/majority.ts';
 import { listHosts, listNames, lowerFirst } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
+import { DEFAULT_PORT } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { compareNumerically } from '../../host/release.ts';
 import { bridgeType, nextBridgeType } from '../../host/startup/bridge-obstacles.ts';
@@ -169,7 +170,8 @@ function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
   const what = summarize(input.params);
   const mtu = newMtu(input.params);
   const all = hostAddresses(members);
-  const together = restartTogether(members, 'It would keep the old value, and be cut off.');
+  const newPort = values.has('WEAVE_PORT') ? Number(values.get('WEAVE_PORT') ?? DEFAULT_PORT) : undefined;
+  const together = restartTogether(members, 'It would keep the old value, and be cut off.', newPort);
   const mtuGroup = {
     id: 'apply',
     title: () => `Set the MTU and restart ${all.length} peers together`,

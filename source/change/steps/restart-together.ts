@@ -132,7 +132,7 @@ export const restartTogetherStep = (
  * Returns the parts of a procedure that restarts all peers at the same time. `ifLeftOut` says what would
  * become of a peer that is away.
  */
-export const restartTogether = (members: readonly HostConfig[], ifLeftOut: string) => {
+export const restartTogether = (members: readonly HostConfig[], ifLeftOut: string, newPort?: number) => {
   const all = hostAddresses(members);
   const restarts = members.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
   const nobodyIsAway = noPeerIsAway(all, ifLeftOut);
@@ -156,7 +156,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         ...willStart(all),
         bridgeFits(all),
         warnOfRiskyStart(all),
-        linksComeBack(all, all),
+        linksComeBack(all, all, { newPort }),
         ...all.map(restartsWithSameVersion),
         warnOfContainersAtRestart(all),
       ].map((check) => unlessPeerIsAway(all, check)),
@@ -170,7 +170,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
           nobodyIsAway,
           comesBack,
           ...willStillStart(...all),
-          linksComeBack(all, all),
+          linksComeBack(all, all, { newPort }),
           bridgeFits(all),
           scriptWorks(all),
           checkRule(passwordRule, all),

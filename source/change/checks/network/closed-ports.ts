@@ -26,8 +26,14 @@ function hasLink(view: ClusterView, id: HostAddress, other: HostAddress): boolea
   return report !== undefined && otherReport !== undefined && isLinked(report, otherReport.name);
 }
 
-/** The peers whose ports are judged, and those of them that are read to try a connection. */
-type Trial = { readonly members: readonly HostAddress[]; readonly probers: readonly HostAddress[] };
+type Trial = {
+  /** The peers whose ports are judged. */
+  readonly members: readonly HostAddress[];
+  /** Those of them that are read to try a connection. */
+  readonly probers: readonly HostAddress[];
+  /** The port that weave is to have after the restart, if it changes. Nothing listens there yet. */
+  readonly newPort?: number;
+};
 
 /** Returns for each member the prober that tries a new connection to it: the next in turn that has a link with it now. */
 const chooseProbers = memoize((view: ClusterView, { members, probers }: Trial) => {
@@ -45,14 +51,16 @@ const findClosedPorts = (context: CheckContext, trial: Trial, id: HostAddress) =
   const { view } = context;
   const prober = chooseProbers(view, trial).get(id);
   const { facts } = lookUpHost(context, id);
-  const network = facts ? trafficPathOf(facts) : undefined;
+  // A host's rules were judged only for the present port.
+  const network = facts && !trial.newPort ? trafficPathOf(facts) : undefined;
   const proberFacts = prober ? lookUpHost(context, prober).facts : null;
   const reach = proberFacts?.reaches.get(listEntryFor(view, id)) ?? 'unknown';
   const rules = network?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];
-  const hasFailed = reach !== 'open' && reach !== 'unknown';
+  const hasFailed = !['open', 'unknown', trial.newPort && 'refused'].includes(reach);
   const protocols = new Set<string>(rules.map(({ protocol }) => protocol));
   if (hasFailed) protocols.add('tcp');
-  return { id, network, rules, protocols, attempt: hasFailed ? { prober, reach } : null };
+  const port = trial.newPort ?? findWeavePort(view, id);
+  return { id, port, network, rules, protocols, attempt: hasFailed ? { prober, reach } : null };
 };
 
 type ClosedPorts = ReturnType<typeof findClosedPorts>;
@@ -98,7 +106,7 @@ function findDrops({ network, rules, attempt }: ClosedPorts) {
 
 /** Returns the result for a closed peer, with the commands that open its firewall if they are known. */
 const toResult = ({ view }: CheckContext, closed: ClosedPorts, all: readonly ClosedPorts[]): CheckResult => {
-  const { id, protocols, attempt } = closed;
+  const { id, port, protocols, attempt } = closed;
   const losesLink = [...protocols].some((protocol) =>
     closedAlike(closed, all, protocol).some((other) => hasLink(view, id, other.id)),
   );
@@ -107,7 +115,6 @@ const toResult = ({ view }: CheckContext, closed: ClosedPorts, all: readonly Clo
     ...(losesLink ? block : warn)(text),
     causes: [`${id} closed to ${[...protocols].sort()}`],
   });
-  const port = findWeavePort(view, id);
   const ports = describePorts(port, protocols);
   const evidence = attempt
     ? msg`tried from ${hostRef(attempt.prober)}: ${attempt.reach}`
@@ -134,7 +141,7 @@ function entriesToProbe(
 ): ReadonlyMap<string, number> {
   if (view === undefined) return new Map();
   const targets = trial.members.filter((id) => chooseProbers(view, trial).get(id) === host);
-  return new Map(targets.map((id) => [listEntryFor(view, id), findWeavePort(view, id)]));
+  return new Map(targets.map((id) => [listEntryFor(view, id), trial.newPort ?? findWeavePort(view, id)]));
 }
 
 /**
@@ -144,9 +151,9 @@ function entriesToProbe(
 export function linksComeBack(
   ids: readonly HostAddress[],
   members: readonly HostAddress[],
-  probers = members,
+  { probers = members, newPort }: Partial<Trial> = {},
 ): Check {
-  const trial = { members, probers };
+  const trial = { members, probers, newPort };
   return checkOn(
     probers.map((host) => ({ host, entries: (view) => entriesToProbe(view, trial, host) })),
     'links-return',
@@ -163,5 +170,5 @@ export function linksComeBack(
 
 /** The same before the turn of one peer. It tries all others itself, so that only two hosts are read. */
 export const linksComeBackInTurn = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  linksComeBack([id], [id, ...others], [id, ...others.slice(0, 1)]);
+  linksComeBack([id], [id, ...others], { probers: [id, ...others.slice(0, 1)] });
 export const warnOfClosedPorts = linksComeBack; //TMP

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { linksComeBack } from '../../../../source/change/checks/network/closed-ports.ts';
 import { resultTexts } from '../../../../source/change/checks/result.ts';
 import { runChecks } from '../../../../source/change/checks/run-checks.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
@@ -73,6 +74,19 @@ it.each([
   ['a restart of all', maintenanceOf(five)],
   ['a reset', changeOf('wipe-peer', five, 'h2')],
 ])('%s warns, too', (_, change) => expect(judge({ h2: drops('tcp') }, change)).toMatch(/^warn/));
+
+it.each([
+  ['refused', 'pass'],
+  ['timeout', 'block'],
+] as const)('a new port is tried in place of the old one: %s gives %s', (reach, level) => {
+  const ids = five.map(traceAddress);
+  const check = linksComeBack(ids, ids, { newPort: 7000 });
+  const context = world(everywhere({ reaches: new Map(ids.map((id) => [id, reach])) }));
+  expect([check.run(context).level, ...(check.reads?.[0]?.entries?.(context.view).values() ?? [])]).toEqual([
+    level,
+    7000,
+  ]);
+});
 
 it('is repeated in each turn, by the peer and one other', () => {
   const stop = stepOf(maintenanceOf(five), `stop:${traceAddress('h2')}`);
