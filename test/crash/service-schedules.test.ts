@@ -31,6 +31,7 @@ const schedules = {
     `${ALL}; seen:stop#1+0.1s crash-replica kv h1 900s`,
   ],
   'is out already': [3, 'majority:check', '1s hang-replica kv h1 900s; 20s remove anna h2'],
+  'has a unit that would start a removed weave': [3, 'unit', '20s remove anna h3'],
   'hangs in the start of its unit': [3, 'majority:unit', '1s hang-start kv h3 900s; 20s restart anna h2'],
   'hangs in the stop of its unit': [3, 'majority:unit', '1s hang-stop kv h3 900s; 20s restart anna h2'],
   'was created, and never started': [3, 'majority:policy', '1s hang-start kv h3 900s; 20s restart anna h2'],

@@ -16,6 +16,8 @@ export type DriveParts = SeatParts & {
   readonly isDrained: (address: string) => boolean;
   readonly afterStartOf: (address: string) => string | null;
   readonly reboot: (address: string) => void;
+  /** Disables the units of a host's applications, as a blocked removal advises. */
+  readonly disableUnits: (address: string) => void;
 };
 
 /** How long (ms) a final check may take whose screen says that it tests again. */

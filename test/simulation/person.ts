@@ -229,6 +229,9 @@ export class Person {
       isDrained: (address) => isDrained(hostAt(address)),
       afterStartOf: (address) => hostAt(address).machine.files.read(hookPath('after-start')),
       reboot: (address) => reboot(hostAt(address), 11_000),
+      disableUnits: (address) => {
+        for (const service of hostAt(address).machine.services) service.isEnabled = false;
+      },
     });
   }
 

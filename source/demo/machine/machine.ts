@@ -290,6 +290,6 @@ export class Machine {
       this.world.after(500, () => this.world.launch(this.host.id, weaver.options, weaver.version));
     // A unit that requires weave starts it, even if it is disabled.
     if (this.enabled || this.services.some(({ requiresWeave }) => requiresWeave))
-      this.world.after(1500, () => void this.#startWith(this.services));
+      this.world.after(1500, () => void this.#startWith(this.services.filter(({ isEnabled }) => isEnabled)));
   }
 }

@@ -18,7 +18,7 @@ export const proxyClients = (services: readonly Service[]) =>
   services.flatMap(({ unit, state }, at) => (state === 'active' ? { unit, pid: FIRST_CLIENT_PID + at } : []));
 
 /**
- * A simulated application: an enabled unit, which makes a new container at each start and
+ * A simulated application: a unit, which makes a new container at each start and
  * deletes it at each stop. The container has a health check.
  */
 export class Service {
@@ -33,6 +33,7 @@ export class Service {
   startError: string | null = null;
   /** Whether it has `Requires=weave.service`. Otherwise it fails when weave's proxy ends. */
   requiresWeave = true;
+  isEnabled = true;
 
   constructor(world: World, host: Host, name: string) {
     this.#world = world;

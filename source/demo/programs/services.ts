@@ -24,13 +24,13 @@ export function serviceProperties(machine: Machine, service: Service): Readonly<
     LoadState: 'loaded',
     ActiveState: state,
     SubState: { active: 'running', inactive: 'dead', failed: 'failed' }[state],
-    UnitFileState: 'enabled',
+    UnitFileState: service.isEnabled ? 'enabled' : 'disabled',
     Result: state === 'failed' ? 'exit-code' : 'success',
     ExecMainStatus: state === 'failed' ? '125' : '0',
     ExecStart: `{ path=/usr/bin/docker ; argv[]=/usr/bin/docker run --rm --name ${containerName} serve }`,
     Requires: service.requiresWeave ? machine.unitName : '',
     After: machine.unitName,
-    WantedBy: 'multi-user.target',
+    WantedBy: service.isEnabled ? 'multi-user.target' : '',
     ActiveEnterTimestamp: timestamp(activeAt),
     InactiveEnterTimestamp: timestamp(inactiveAt),
   };
@@ -39,7 +39,9 @@ export function serviceProperties(machine: Machine, service: Service): Readonly<
 /** Simulates `systemctl VERB UNIT` for an application. */
 export function controlService(service: Service, args: readonly string[]): Result {
   const [verb = ''] = args;
-  if (!['start', 'stop', 'restart', 'reset-failed'].includes(verb)) return unknownCall('systemctl', args);
+  if (!['start', 'stop', 'restart', 'reset-failed', 'disable'].includes(verb))
+    return unknownCall('systemctl', args);
+  if (verb === 'disable') service.isEnabled = false;
   if (verb === 'reset-failed' && service.state === 'failed') service.state = 'inactive';
   if (verb === 'stop' || verb === 'restart') service.stop();
   if (!verb.endsWith('start')) return result(0);

@@ -70,6 +70,8 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
     // A container that crashes can't be brought back. The judges take this answer for no excuse.
     if (phase.phase === 'failed' && step.id.startsWith('containers:'))
       return change.send({ kind: 'skip', reason: 'It crashes.' });
+    if (run.procedure.target && open.some(({ check, level }) => check === 'starters' && level === 'block'))
+      parts.disableUnits(addressOf(run.procedure.target));
     const [first] = open;
     if (phase.phase === 'blocked' && first && open.every(({ level }) => level === 'warn')) {
       if (step.on === null || !isDrained(addressOf(step.on))) return seat.accept(first);
