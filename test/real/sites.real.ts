@@ -22,6 +22,7 @@ const maintain = async (site: Site, variants: readonly Variant[]): Promise<void>
 
   await makeChange(site, ['add', layout.listsNames ? newHost.name : newHost.address], { adds: newHost });
   await makeChange(site, ['restart', firstPeer.name], { restarts: [firstPeer] });
+  await site.workload.disableUnits(site.host(2));
   await makeChange(site, ['remove', site.host(2).name], { removes: site.host(2) });
   if (site.peersDown.length > 0) await bringPeersBack(site);
   await expectCompletePeers(site);

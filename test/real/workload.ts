@@ -47,6 +47,12 @@ export class Workload {
     return this.#endpoints.filter(({ host, by }) => host.isUp && by === 'unit');
   }
 
+  /** Does what the plan of a removal demands: an enabled unit would start weave again at the next boot. */
+  async disableUnits(host: Host): Promise<void> {
+    for (const { name } of this.applications.filter((one) => one.host === host))
+      await host.run(`systemctl disable ${name}`);
+  }
+
   async start(host: Host, name: string, { by = 'proxy', subnet }: { by?: Starter; subnet?: string } = {}) {
     const container = await (by === 'unit'
       ? startByUnit(host, name)

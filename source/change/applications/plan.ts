@@ -144,7 +144,7 @@ function starterIssue(
   context: CheckContext,
   id: HostAddress,
   occasion: 'pause' | 'removal',
-  level: typeof warn,
+  mayBlock: boolean,
 ): CheckIssue {
   const facts = applicationsOn(context, id);
   if (facts === undefined) return unitsGap(context, id);
@@ -166,6 +166,9 @@ function starterIssue(
       ? [`The host needs ${needed.join(' ')}, so delete the dependency on weave from its files.`]
       : []),
   ];
+  // A drain may stop a running service in good order, and the reset itself notices one that starts weave again.
+  const isLeftToDrain = starters.every(({ when, verbs }) => when === 'restart' && verbs.includes('stop'));
+  const level = mayBlock && !isLeftToDrain ? block : warn;
   const result = occasion === 'pause' ? 'before the work is done' : 'after its removal';
   return withCommands(
     level(msg`Weave on ${hostRef(id)} would be started again ${result}, by ${names}. ${advice.join(' ')}`),
@@ -189,8 +192,8 @@ const nothingStartsWeave = (
     'No other unit starts weave while it is to be stopped',
     (context) =>
       mergeVarying([
-        ...paused.map((id) => starterIssue(context, id, 'pause', warn)),
-        ...leaving.map((id) => starterIssue(context, id, 'removal', urgent.includes(id) ? warn : block)),
+        ...paused.map((id) => starterIssue(context, id, 'pause', false)),
+        ...leaving.map((id) => starterIssue(context, id, 'removal', !urgent.includes(id))),
       ]),
   );
 

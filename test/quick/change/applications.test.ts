@@ -208,11 +208,12 @@ describe('the plan', () => {
   ])('names %s', (_, change, lines, text) => expect(page(change, lines)).toMatch(text));
 
   it.each([
-    ['blocks a removal', remove, 'block'],
-    ['only warns before a maintenance', maintain, 'warn'],
-  ])('a unit that would start weave %s', (_, change, level) => {
+    ['blocks a removal', remove, timer, 'block'],
+    ['but not if a drain may stop it', remove, shop('Restart=always'), 'warn'],
+    ['only warns before a maintenance', maintain, timer, 'warn'],
+  ])('a unit that would start weave %s', (_, change, lines, level) => {
     const check = stepOf(change, 'preflight').preconditions.find(({ id }) => id === 'starters');
-    expect(check?.run(contextAt(0, timer)).level).toBe(level);
+    expect(check?.run(contextAt(0, lines)).level).toBe(level);
   });
 
   it.each<[string, typeof restart, Lines]>([

@@ -78,7 +78,7 @@ export const asByHand: Incident = {
       /Disconnects .*till.service/,
     );
     expectMentions(
-      await ask(site, 'plan remove h2', 0),
+      await ask(site, 'plan remove h2', 3),
       /report.timer when it is triggered/,
       /systemctl stop .*eager.service/,
     );

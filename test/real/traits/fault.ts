@@ -55,7 +55,10 @@ export const faultDuring: Trait = {
   }),
   restart: during(({ peers }, target) => ({ args: ['restart', target.name], target, peers })),
   remove: during(
-    (site, target) => ({ args: ['remove', target.name], target, peers: without(site, target) }),
+    async (site, target) => {
+      await site.workload.disableUnits(target);
+      return { args: ['remove', target.name], target, peers: without(site, target) };
+    },
     (layout) => outlives(layout, countDeaths(layout.faults), Math.min(1, countDeaths(layout.faults))),
   ),
   'remove-dead': during(
