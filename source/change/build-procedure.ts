@@ -23,6 +23,7 @@ import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { withObserverWarning } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
+import { startsAfterChange } from './steps/start-after-change.ts';
 import { commandOf, hostAddresses, requireHost, type Step, withRequiredHosts } from './steps/step.ts';
 import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
@@ -34,16 +35,17 @@ import type { TrafficScope } from './turn/scope.ts';
 // its own steps and turns (`Checklist`). `turn/` gives these their safeguards, and this file lets the pre-check look ahead.
 
 /**
- * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
- * files that a configuration tool manages.
+ * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, judges the
+ * files that they leave, and warns of those that a configuration tool manages.
  */
 const withLookAhead = (first: Step, rest: readonly Step[], stepsOf: Procedure['steps']): Step => {
   const planned = createStepPlanner(first, stepsOf);
+  const checks = [...first.preconditions, startsAfterChange(planned, first.preconditions)];
   return {
     ...first,
     preconditions: [
-      ...first.preconditions,
-      laterStepsPass(planned, first.preconditions),
+      ...checks,
+      laterStepsPass(planned, checks),
       filesCanBeWritten(rest, planned),
       warnOfManagedFiles(planned),
     ],

@@ -11,6 +11,7 @@ import {
   reportUneditableLists,
   reportUnsupportedPlatforms,
 } from './config/launch-setup.ts';
+import { reportOpenPasswords } from './config/open-password.ts';
 import { reportPendingRange, reportPendingSettings } from './config/pending-settings.ts';
 import { reportStartObstacles } from './config/start-failures.ts';
 import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
@@ -233,6 +234,8 @@ export const findingTable = {
   // The password differs between hosts, or between the file and the running weave. Remedy: [Sync](changes/sync.md) if the
   // files differ, then [restart all peers together](changes/restart.md#all-peers-at-the-same-time).
   'password-mismatch': { suppressedBy: ['no-cluster'] },
+  // Note: accounts other than root can read the password. Remedy: Run the command in the finding.
+  'password-readable': {},
   // Two peers that both answer have no link, and the cause is not known yet. Remedy: Wait a few seconds, then check the
   // firewall.
   'link-missing': { isSymptom: true },
@@ -388,4 +391,5 @@ export const latentFinders: readonly Finder[] = [
   reportPendingSettings,
   reportUnconfiguredPeers,
   reportJoinsAtBoot,
+  reportOpenPasswords,
 ];

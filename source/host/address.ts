@@ -31,6 +31,21 @@ export const isIpv4 = (word: string): boolean => /^\d+(\.\d+){3}$/.test(word);
 export const isIp = (entry: string): boolean => isIpv4(hostPart(entry)) || hostPart(entry).includes(':');
 
 /**
+ * Whether an entry of PEERS can be neither an address nor a host name, as when the blank between two is missing.
+ * An entry that is hidden or computed can't be judged.
+ */
+export function isMalformedEntry(entry: string): boolean {
+  if (/[$(`]/.test(entry)) return false;
+  const host = hostPart(entry);
+  if (/[^\w.:%-]/.test(host) || Number(portSuffix(entry).slice(1)) > 65_535) return true;
+  // No top-level domain is a number, and an IPv6 address has at least two colons.
+  if (/^[^:]*:[^:]*$/.test(host)) return true;
+  return (
+    /^[\d.]*\.[\d.]*$/.test(host) && !(isIpv4(host) && host.split('.').every((octet) => Number(octet) < 256))
+  );
+}
+
+/**
  * Whether a PEERS entry, with or without a port, is `localhost` or in `LOOPBACK`.
  * The rest of 127.0.0.0/8 doesn't count.
  */

@@ -124,8 +124,14 @@ export type Setup = {
   readonly containerArguments?: string;
   /** Whether the running container has WEAVE_DEBUG. */
   readonly isDebugging?: boolean;
+  /** The environment files that accounts other than root can read, on a host that has a password. */
+  readonly openFiles?: readonly string[];
+  /** The same of the backups with a password. */
+  readonly openBackups?: readonly string[];
 
   // The fields below are read only for a change.
+  /** The backups and drafts that changes have left beside the unit and its files. */
+  readonly backups?: readonly string[];
   /** Drop-ins, and the files of systemd and the backups that the change asked for. */
   readonly unitFiles: readonly FileState[];
   /** Whether each path and unit that the change asked for is there. */
@@ -157,6 +163,8 @@ export type StartDetails = {
   readonly missingScript: string | null;
   /** The path of the config of root's Docker client, if it sends a container's requests for 127.0.0.1 to a proxy. */
   readonly clientProxy?: string;
+  /** The script and the files that systemd may not use, each with the type of its SELinux label. */
+  readonly wrongLabels?: readonly { readonly path: string; readonly type: string }[];
   /** The files beside which a trial write has failed. */
   readonly writeErrors?: readonly { readonly path: string; readonly error: string }[];
 };

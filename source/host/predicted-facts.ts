@@ -72,13 +72,22 @@ export const withSecretsRevealed = memoize(
   (facts: HostFacts): HostFacts => reparseFiles(facts, environmentFiles(facts)),
 );
 
+/** Returns the flaws of a file whose lines the new text still has. No edit keeps a byte order mark. */
+function remainingFlaws({ flaws, content }: FileState, text: string): FileState['flaws'] {
+  const [oldLines, newLines] = [content?.reveal().split('\n') ?? [], text.split('\n')];
+  return flaws.flatMap((flaw) => {
+    const line = newLines.indexOf(oldLines[flaw.line - 1] ?? '\n') + 1;
+    return flaw.kind === 'byte-order-mark' || line === 0 ? [] : { ...flaw, line };
+  });
+}
+
 /** Returns the state that a file would have with this text, or after its removal if the text is null. */
 const withContent = (file: FileState, text: string | null): FileState => ({
   ...file,
   state: text === null ? 'missing' : 'there',
   content: text === null ? null : new Secret(text),
   digest: text === null ? null : PLACEHOLDER_DIGEST,
-  flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark'),
+  flaws: remainingFlaws(file, text ?? ''),
   peers: null,
   settings: {},
 });

@@ -8,7 +8,7 @@ import { type ProbeFields, parseYesNo, splitFirstWord } from './probe-fields.ts'
 
 /** The answers to what a change asks. No finding can rest on them, since polling doesn't read them. */
 export const CHANGE_DETAIL_FIELDS: Disguises = {
-  ...allOf('script-missing client-proxy write-failed docker-update', drop),
+  ...allOf('script-missing client-proxy write-failed wrong-label docker-update', drop),
   ...allOf('resolves route-source reaches reaches-udp', drop),
 };
 
@@ -22,6 +22,9 @@ const readWriteErrors = (fields: ProbeFields): StartDetails['writeErrors'] =>
 function readStartDetails(fields: ProbeFields): StartDetails {
   const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
   const [clientProxy] = cleaned('client-proxy');
+  const wrongLabels = cleaned('wrong-label')
+    .map(splitFirstWord)
+    .map(([type, path]) => ({ type, path }));
   return {
     unitVariables: Object.fromEntries(cleaned('unit-variable').map(splitFirstWord)),
     isRangeGiven: fields.first('range-given') === 'yes',
@@ -29,6 +32,7 @@ function readStartDetails(fields: ProbeFields): StartDetails {
     missingScript: cleaned('script-missing')[0] ?? null,
     ...(fields.first('firewall-lacks-docker') === 'yes' && { lacksDockerRules: true }),
     ...(clientProxy && { clientProxy }),
+    ...(wrongLabels.length > 0 && { wrongLabels }),
     ...(fields.first('write-failed') && { writeErrors: readWriteErrors(fields) }),
   };
 }

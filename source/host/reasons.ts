@@ -81,6 +81,8 @@ export const REASONS = {
     'no-checksum-tool': 'The file is unchanged: the host has no sha256sum, openssl or shasum. Install one.',
     'no-folder': 'The folder %s does not exist, so no file was written. Create it first.',
     'read-only': '%s is not writable. The file is unchanged. Check for a read-only mount or chattr +i.',
+    'backup-stays':
+      "%s can't be deleted, and may hold the password. Check for a read-only mount or chattr +i.",
     'no-space': 'There is no room to write %s. The file is unchanged. Free some disk space.',
     'no-attributes':
       'The new %s could not get its owner and mode. The file is unchanged. Check that its file system supports them.',

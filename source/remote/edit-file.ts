@@ -1,9 +1,9 @@
 import { encodeLossless } from '../base/text/bytes.ts';
 import { Secret } from '../base/text/secret.ts';
-import { backupPath } from '../host/files/environment-paths.ts';
+import { ADMIN_UNIT_DIR } from '../cluster/host-layout.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
-import { requireMatch } from './quote.ts';
+import { quote, requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { typedPath } from './typed-line.ts';
 import { unitName } from './unit.ts';
@@ -51,19 +51,18 @@ export const writeEnvironmentFile = (
     text,
   );
 
-/** Builds the command that renames the environment file of a removed host, so that weave doesn't start with it. */
+/**
+ * Builds the command that deletes the environment file of a removed host, if its sha256 is still `base`, and the backups
+ * beside it and beside the `others`. With `missing` as `base`, it deletes only the backups.
+ */
 export const retireEnvironmentFile = (
-  file: WithFile & Pick<HostConfig, 'layout'>,
+  host: Pick<HostConfig, 'environmentFile' | 'layout'>,
   base: string,
-  id: string,
+  others: readonly string[] = [],
 ): Command<'changes'> => ({
-  ...editCommand(
-    'retire-environment',
-    scripts.fileRetire,
-    [file.environmentFile, requireChangeId(id), ...backupArguments(file)],
-    base,
-  ),
-  says: `mv ${typedPath(file, file.environmentFile)} ${typedPath(file, backupPath(file.environmentFile, id, file.hidesBackup))}`,
+  ...editCommand('retire-environment', scripts.fileRetire, [host.environmentFile, ...others], base),
+  ...(base !== 'missing' && { says: `rm ${typedPath(host, host.environmentFile)}` }),
+  does: "The backups of weave's unit and files (*.weave-console-*) are deleted.",
 });
 
 /**
@@ -94,3 +93,10 @@ export const writeSystemdFile = (
     base,
     text,
   );
+
+/** Returns the lines that leave the backups of earlier changes to root alone. They run before every command of a change. */
+export function closeBackupsScript({ environmentFile, unit, layout }: HostConfig): string {
+  const others = [`${ADMIN_UNIT_DIR}/${unitName(unit)}`, ...(layout?.environmentFiles ?? [])];
+  const paths = [environmentFile, ...others.map((path) => `${layout?.root ?? ''}${path}`)];
+  return `(\nset -- ${paths.map(quote).join(' ')}\n${scripts.fileCloseBackups})\n`;
+}

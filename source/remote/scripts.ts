@@ -2,6 +2,7 @@ import { assembleScript } from './assemble-script.ts';
 import connectionInside from './scripts/connection/inside.sh' with { type: 'text' };
 import connection from './scripts/connection.sh' with { type: 'text' };
 import tombstoneAdd from './scripts/files/add-tombstone.sh' with { type: 'text' };
+import fileCloseBackups from './scripts/files/close-backups.sh' with { type: 'text' };
 import tombstoneRemove from './scripts/files/remove-tombstones.sh' with { type: 'text' };
 import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
 import fileWrite from './scripts/files/write.sh' with { type: 'text' };
@@ -14,6 +15,7 @@ import hooksLaunchDrain from './scripts/hooks/launch-drain.sh' with { type: 'tex
 import hooksPutBack from './scripts/hooks/put-back.sh' with { type: 'text' };
 import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
 import jobRun from './scripts/job/run.sh' with { type: 'text' };
+import libBackups from './scripts/lib/backups.sh' with { type: 'text' };
 import libDocker from './scripts/lib/docker.sh' with { type: 'text' };
 import libDockerError from './scripts/lib/docker-error.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
@@ -31,6 +33,7 @@ import libInScope from './scripts/lib/in-scope.sh' with { type: 'text' };
 import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
 import libIsTimeout from './scripts/lib/is-timeout.sh' with { type: 'text' };
 import libKeep from './scripts/lib/keep.sh' with { type: 'text' };
+import libLabel from './scripts/lib/label.sh' with { type: 'text' };
 import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
 import libLockFolder from './scripts/lib/lock-folder.sh' with { type: 'text' };
 import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: 'text' };
@@ -64,6 +67,7 @@ import lockLeaseLaunch from './scripts/lock/lease-launch.sh' with { type: 'text'
 import lockRead from './scripts/lock/read.sh' with { type: 'text' };
 import lockReadNotice from './scripts/lock/read-notice.sh' with { type: 'text' };
 import lockRelease from './scripts/lock/release.sh' with { type: 'text' };
+import probeAccess from './scripts/probe/access.sh' with { type: 'text' };
 import probeApplicationsAwk from './scripts/probe/applications.awk' with { type: 'text' };
 import probeApplications from './scripts/probe/applications.sh' with { type: 'text' };
 import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
@@ -155,7 +159,9 @@ const includes = {
   'lib/hook-setup.sh': libHookSetup,
   'lib/idle-systemd.sh': libIdleSystemd,
   'lib/in-scope.sh': libInScope,
+  'lib/backups.sh': libBackups,
   'lib/flush.sh': libFlush,
+  'lib/label.sh': libLabel,
   'lib/in-weave.sh': libInWeave,
   'lib/is-timeout.sh': libIsTimeout,
   'lib/lock-checksum.sh': libLockChecksum,
@@ -191,6 +197,7 @@ const includes = {
   'probe/containers.awk': containersAwk,
   'probe/bridge.sh': probeBridge,
   'probe/common.sh': probeCommon,
+  'probe/access.sh': probeAccess,
   'probe/container.sh': probeContainer,
   'probe/docker.sh': probeDocker,
   'probe/environment.awk': probeEnvironmentAwk,
@@ -239,6 +246,7 @@ const assemble = (text: string): string => assembleScript(libPath + text, includ
 export const scripts = {
   bridgeMtu: assemble(bridgeMtu),
   connection: assemble(connection),
+  fileCloseBackups: assemble(fileCloseBackups),
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
   history: assemble(history),

@@ -85,7 +85,7 @@ export const setupFields = (argumentVariables: readonly string[]): Disguises => 
   ...allOf('platform unit-read unit-secret unit-digest container-debug file-flaw', keep),
   ...allOf('environment-secret password-digest running-password-digest', keep),
   ...allOf('unit-variable range-given api-passed', keep),
-  ...allOf('unit-source configured-file', pseudonym),
+  ...allOf('unit-source configured-file open-file open-backup', pseudonym),
   ...allOf('resolved unresolved', eachWord(pseudonym)),
   ...allOf('running-arguments container-arguments', (text, { alias }) => anonymizeArguments(alias, text)),
   // A line that is no assignment becomes an empty comment.
@@ -98,6 +98,6 @@ export const setupFields = (argumentVariables: readonly string[]): Disguises => 
   // The text is `KIND /PATH`.
   file: (text, { alias }) => text.replace(/\/.*/, alias),
   ...allOf('root-folder script-path docker-path other-unit other-starter has container-launch', drop),
-  ...allOf('file-path file-mode file-writable file-digest file-content', drop),
+  ...allOf('file-path file-mode file-writable file-digest file-content backup', drop),
   ...allOf('unit-path unit-mode unit-reload unit-file-digest unit-content', drop),
 });

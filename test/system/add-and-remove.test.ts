@@ -70,7 +70,7 @@ const changes = [
       `${h2} weave reset`,
       ...[h1, h3].map((address) => `${address} weave forget ${h2}`),
     ],
-    already: [],
+    already: ['retire-lines-1', 'retire-lines-2'],
     journal: {
       preflight: checked,
       traffic: checked,
@@ -78,6 +78,8 @@ const changes = [
       reset: ran,
       ...onEach('list', [h1, h3]),
       ...onEach('forget', [h1, h3]),
+      'retire-lines-1': 'arrived, already',
+      'retire-lines-2': 'arrived, already',
       'retire-file': ran,
       summary: checked,
     },

@@ -2,6 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import { msg } from '../../base/text/message.ts';
 import { type Command, commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
+import { closeBackupsScript } from '../../remote/edit-file.ts';
 import { fence } from '../../remote/lock/fence.ts';
 import { scripts } from '../../remote/scripts.ts';
 import { withPlannedState } from '../engine/open-run.ts';
@@ -66,7 +67,7 @@ const describeInvocation = (run: Run, step: Step) =>
     // The lock's token and prefix are sent on standard input, so empty ones give the same command line.
     const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
     const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: sudoModeFor(host) });
-    return [{ on, command, sent, bySudo: sudoModeFor(host) !== false, lockCheck: fenced.script }];
+    return [{ on, command, sent, bySudo: sudoModeFor(host) !== false, lockCheck: fenced.script, host }];
   });
 
 const SUDO_NOTE = 'sudo gets this command on standard input, so its log names only the change and the step.';
@@ -104,10 +105,13 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
     });
   const [first] = calls;
   if (first)
-    sections.push({
-      title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock',
-      lines: scriptLines(first.lockCheck),
-    });
+    sections.push(
+      {
+        title: 'EACH SCRIPT BEGINS WITH: closes older backups',
+        lines: scriptLines(closeBackupsScript(first.host)),
+      },
+      { title: 'LOCK_CHECK: runs SCRIPT only while you hold the lock', lines: scriptLines(first.lockCheck) },
+    );
   return sections;
 };
 

@@ -13,7 +13,7 @@ import type { Run } from '../engine/run.ts';
 import { buildTasks, type Task, taskNumber, tasksToConfirm } from '../engine/tasks.ts';
 import { formatStepHosts, fullTitle, renderForRun, runNames } from '../engine/titles.ts';
 import type { Procedure } from '../procedure.ts';
-import { type Step, stepCommands, stepHosts } from '../steps/step.ts';
+import { commandOf, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
 import { effectLines, hasKnownEffect } from './effects.ts';
 import { describeRowGaps, LABEL_WIDTH, paddedLabel, planRows } from './plan-rows.ts';
@@ -160,7 +160,8 @@ export const planPage = (
   const leftOut = steps.filter((step) => isLeftOut(step, planned));
   const remaining = uniqueMessages(leftOut.flatMap((step) => remainingWork(step) ?? []));
   const unneededCount = steps.filter(
-    (step) => step.on !== null && !shown.includes(step) && !leftOut.includes(step),
+    (step) =>
+      step.on !== null && !commandOf(step)?.isRare && !shown.includes(step) && !leftOut.includes(step),
   ).length;
   return [
     ...toLines(`${fullTitle(run)}?`),

@@ -14,7 +14,6 @@ import {
   linksEncrypted,
   passwordInUse,
   passwordReachesWeave,
-  startsWithPassword,
   warnOfOpenNetwork,
   warnOfWeakEncryption,
 } from '../checks/config/password.ts';
@@ -149,7 +148,6 @@ const buildChecklist = (
     preconditions: [
       ...exceptPresentSettings(restart.preconditions),
       passwordReachesWeave(all, passwordToWrite),
-      startsWithPassword(all, passwordToWrite),
       ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : [warnOfOpenNetwork(all)]),
     ],
     saveState: (context) => ({

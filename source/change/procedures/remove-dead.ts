@@ -11,8 +11,8 @@ import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { removalState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
-import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { retireFilesSteps } from '../steps/retire.ts';
 import {
   addTombstoneStep,
   allPeersKnown,
@@ -58,7 +58,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ...unlistSteps(plan, saved),
       ...forgetSteps(plan, saved),
       dead.disableAgain,
-      ...(removalState.read(saved).resetHost ? [retireEnvironmentFileStep(plan)] : []),
+      ...(removalState.read(saved).resetHost ? retireFilesSteps(plan) : []),
       finalCheck({
         why: removalState.read(saved).resetHost
           ? 'Changes nothing.'

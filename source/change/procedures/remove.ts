@@ -10,9 +10,9 @@ import { warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { savePeerListWithout } from '../checks/membership/removal-lists.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
-import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 
@@ -47,7 +47,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       }),
       leave.turn(saved),
       ...unlistSteps(plan, saved),
-      ...tidyUp(forgetSteps(plan, saved), [retireEnvironmentFileStep(plan)]),
+      ...tidyUp(forgetSteps(plan, saved), retireFilesSteps(plan)),
       leave.finalStep(saved, [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()]),
     ],
   };

@@ -4,11 +4,11 @@ import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
-import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses, preCheck, withRequiredHosts } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { mapTurn } from '../steps/turn.ts';
@@ -62,7 +62,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       }),
       mapTurn(leave.turn(saved), (step) => withRequiredHosts([oldHost, ...hostAddresses(newHosts)], step)),
       ...unlistSteps(afterJoin, saved),
-      ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), [retireEnvironmentFileStep(plan)]),
+      ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), retireFilesSteps(plan)),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),
     ],
   };

@@ -49,7 +49,6 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import { retireEnvironmentFileStep } from '../steps/files.ts';
 import {
   comesBackAfterWipe,
   joinAfterWipeChecks,
@@ -58,6 +57,7 @@ import {
   wipeStep,
 } from '../steps/reset.ts';
 import { stopStep } from '../steps/restart.ts';
+import { retireFilesSteps } from '../steps/retire.ts';
 import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
@@ -194,7 +194,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     steps: (saved) => [
       resetPreCheck(target, resetTarget),
       member ? { stop, work: [wipe(saved)], start } : { stop, work: [disable, wipe(saved)] },
-      ...(member ? [] : [retireEnvironmentFileStep(plan)]),
+      ...(member ? [] : retireFilesSteps(plan)),
       ...otherHosts.map((peer) => removeTombstonesStep(peer, id)),
       finalCheck({ preconditions: member ? rejoinedChecks(resetTarget) : stayedOutChecks(resetTarget) }),
     ],

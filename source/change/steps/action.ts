@@ -51,6 +51,8 @@ export type ChangedFile = {
   readonly knownAs?: (context: CheckContext) => string | null;
   /** Whether the file is copied from another host. A change that is resumed before the copy repeats its pre-check. */
   readonly isCopy?: boolean;
+  /** Set if its host leaves the cluster, so that weave need not start with the file. */
+  readonly isRetired?: true;
 };
 
 /** An action that runs one command on one host, or on several at once. */

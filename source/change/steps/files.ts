@@ -5,8 +5,10 @@ import { Secret } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import { withPeerList } from '../../host/files/environment-edit.ts';
 import { parseEnvironmentFile } from '../../host/files/environment-file.ts';
+import { mergeCopy } from '../../host/files/environment-merge.ts';
 import { fileDiff, type WrittenFile } from '../../host/files/file-diff.ts';
 import { type FilePart, redactEnvironmentFile } from '../../host/files/redaction.ts';
+import { isWeaveFile, usedVariables } from '../../host/files/weave-variables.ts';
 import { type FileState, type HostFacts, hasByteOrderMark } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../../host/predicted-facts.ts';
@@ -14,7 +16,7 @@ import { withApiOfTarget } from '../../host/startup/docker-api.ts';
 import { type Assignments, mustHideBackup } from '../../host/startup/settings-edit.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
-import { fileUnchangedCodes, retireEnvironmentFile, writeEnvironmentFile } from '../../remote/edit-file.ts';
+import { fileUnchangedCodes, writeEnvironmentFile } from '../../remote/edit-file.ts';
 import { type CheckContext, readsOnlyFiles } from '../checks/check.ts';
 import { copiedEnvironmentText, prepareConfigCopy, sourceFile } from '../checks/config/config-copy.ts';
 import {
@@ -26,13 +28,11 @@ import {
 import { keepsOwnIdentity } from '../checks/config/copied-identity.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
-import { fileRetired } from '../checks/membership/peer-lists.ts';
-import type { TargetedInput } from '../procedure.ts';
 import { type CommandAction, commandAction } from './action.ts';
 import { type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands, undoByHand } from './undo.ts';
 
-// The steps that write, copy or rename an environment file, from which weave's systemd unit gets its settings and its
+// The steps that write or copy an environment file, from which weave's systemd unit gets its settings and its
 // list of peers. Such a file may hold a password, so diffs are redacted. The old file is kept as a backup.
 
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
@@ -220,7 +220,11 @@ export const copyEnvironmentFileStep = (
     });
   };
   const copiedText = (context: CheckContext): string | null => {
-    if (from === null) return withPeerList('', list?.(context) ?? []);
+    if (from === null) {
+      const ownText = findFile(lookUpHost(context, id).facts, path)?.content?.reveal() ?? '';
+      const onlyPeers = withPeerList('', list?.(context) ?? []);
+      return onlyPeers && mergeCopy(onlyPeers, ownText, usedVariables([]), isWeaveFile(path));
+    }
     const copy = currentCopy(context);
     if (copy === null) return null;
     return copiedEnvironmentText(copy, path, list?.(context) ?? null);
@@ -280,50 +284,3 @@ export const copyExtraEnvironmentFileSteps = (
       label: 'write file',
     }),
   );
-
-/**
- * Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin
- * the cluster.
- */
-export const retireEnvironmentFileStep = ({ target, id: runId }: TargetedInput): Step => {
-  const id = target.address;
-  const currentFile = (context: CheckContext) =>
-    findFile(lookUpHost(context, id).facts, target.environmentFile);
-  const hidesBackup = (context: CheckContext) => {
-    const file = currentFile(context);
-    return file && mustHideBackup(lookUpHost(context, id).facts, file, runId);
-  };
-  return step({
-    id: 'retire-file',
-    title: msg`Rename the config file on ${hostRef(id)}`,
-    label: 'rename config file',
-    why: msg`Without its file, a start by hand can't bring ${hostRef(id)} back.`,
-    on: id,
-    optional: msg`only if ${hostRef(id)} will be deleted or reinstalled`,
-    preconditions: canRunAsRoot(id).map(readsOnlyFiles),
-    action: {
-      kind: 'command',
-      command: (context) => {
-        const file = currentFile(context);
-        if (!file?.digest) return null;
-        const location = {
-          environmentFile: file.name,
-          hidesBackup: hidesBackup(context),
-          layout: target.layout,
-        };
-        return retireEnvironmentFile(location, file.digest, runId);
-      },
-      unchanged: fileUnchangedCodes,
-      file: { path: target.environmentFile },
-      predict: (facts, context) => {
-        const file = currentFile(context);
-        return file?.digest ? withEnvironmentFile(facts, file.name, null) : null;
-      },
-    },
-    postconditions: [readsOnlyFiles(fileRetired(id, target.environmentFile))],
-    undo: (context) => {
-      const path = currentFile(context)?.path ?? target.environmentFile;
-      return undoByCommands(id, ...restoreFileCommands(target, path, runId, hidesBackup(context)));
-    },
-  });
-};

@@ -60,6 +60,8 @@ type StepWarning = CheckRecord & { readonly step: string };
 type Forecast = {
   readonly refusals: readonly CheckRecord[];
   readonly warnings: readonly StepWarning[];
+  /** The facts of each host that gets all its files, and is to start weave with them. */
+  readonly results: ReadonlyMap<HostAddress, HostFacts>;
 };
 
 /** A simulation in progress, which collects the refusals and warnings for a `Forecast`. */
@@ -70,6 +72,8 @@ type Simulation = {
   readonly absentPeers: readonly HostAddress[];
   /** The host (`step.on`) of each step that has failed; null for a step without a host. */
   readonly failedHosts: Set<HostAddress | null>;
+  /** The steps whose effect was predicted, and those that have nothing to change. */
+  readonly settled: Set<Step>;
   readonly refusals: CheckRecord[];
   readonly warnings: StepWarning[];
 };
@@ -103,6 +107,7 @@ function shouldSimulate(simulation: Simulation, step: Step, context: CheckContex
   // A host that can't be read is left to other checks.
   if (host !== null && lookUpHost(simulation.initialContext, host).facts === null) return false;
   const hasNothingToChange = commandOf(step)?.predict && isAlreadyDone(step, context);
+  if (hasNothingToChange) simulation.settled.add(step);
   return !hasNothingToChange;
 }
 
@@ -136,8 +141,10 @@ function predictFacts(
     const { facts } = lookUpHost(context, step.on ?? UNKNOWN_HOST);
     if (step.on === null || !predict || !facts) continue;
     const next = predict(facts, context);
-    if (next) changed.set(step.on, next);
-    else recordFailures(simulation, step, [unpredictableResult(step)]);
+    if (next) {
+      changed.set(step.on, next);
+      simulation.settled.add(step);
+    } else recordFailures(simulation, step, [unpredictableResult(step)]);
   }
   return changed;
 }
@@ -154,18 +161,35 @@ function simulateBatch(simulation: Simulation, batch: readonly Step[], before: C
   return after;
 }
 
+/** Returns the final facts of the hosts whose files change. One that has got only some of them can't be judged. */
+function editedFacts({ settled, initialContext }: Simulation, steps: readonly Step[], last: CheckContext) {
+  const edits = steps.filter((step) => commandOf(step)?.file && !commandOf(step)?.file?.isRetired);
+  const results = new Map<HostAddress, HostFacts>();
+  for (const [id, ofHost] of Map.groupBy(edits, ({ on }) => on ?? UNKNOWN_HOST)) {
+    const { facts } = lookUpHost(last, id);
+    const isChanged = facts !== lookUpHost(initialContext, id).facts;
+    if (facts && isChanged && ofHost.every((step) => settled.has(step))) results.set(id, facts);
+  }
+  return results;
+}
+
 /** Simulates all planned steps. Each batch sees the facts that the earlier batches have predicted. */
-const tryAhead = memoize(({ steps, context: initialContext }: PlannedSteps): Forecast => {
+export const tryAhead = memoize(({ steps, context: initialContext }: PlannedSteps): Forecast => {
   const simulation: Simulation = {
     initialContext,
     absentPeers: acceptedAbsentPeers(initialContext),
     failedHosts: new Set(),
+    settled: new Set(),
     refusals: [],
     warnings: [],
   };
   let context = initialContext;
   for (const batch of splitIntoBatches(steps)) context = simulateBatch(simulation, batch, context);
-  return { refusals: simulation.refusals, warnings: simulation.warnings };
+  return {
+    refusals: simulation.refusals,
+    warnings: simulation.warnings,
+    results: editedFacts(simulation, steps, context),
+  };
 });
 
 /** A function that plans the steps after the pre-check from the current state of the cluster. */

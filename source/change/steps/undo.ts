@@ -69,7 +69,8 @@ export const deleteFileCommand = ({ layout }: HostConfig, path: string): string 
 
 /**
  * Returns the commands that put back the backup which the change `run` made of a file. They change to its folder first,
- * because a line with two whole paths is wider than a terminal, and can't be pasted once it is wrapped.
+ * because a line with two whole paths is wider than a terminal, and can't be pasted once it is wrapped. The file keeps
+ * its mode, since that of a backup is always 600.
  */
 export const restoreFileCommands = (
   { layout }: HostConfig,
@@ -82,6 +83,6 @@ export const restoreFileCommands = (
   const name = path.slice(lastSlash + 1).replace(/^-/, './-');
   return [
     `cd ${quote(path.slice(0, lastSlash) || '/')}`,
-    `cp -p ${quote(backupPath(name, run, isHidden))} ${quote(name)}`,
+    `cp ${quote(backupPath(name, run, isHidden))} ${quote(name)}`,
   ];
 };

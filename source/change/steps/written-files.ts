@@ -111,7 +111,7 @@ function describeUndoneEdits(made: readonly FileStep[], context: CheckContext): 
 /** Makes the final check read every file that the steps have written, and save which were put back or can't be read. */
 export function withFinalReadOfFiles(steps: readonly Step[]): readonly Step[] {
   const lastByFile = new Map(fileSteps(steps).map((edit) => [`${edit.on} ${edit.file.path}`, edit]));
-  const edits = [...lastByFile.values()].filter(({ file }) => file.diff);
+  const edits = [...lastByFile.values()].filter(({ file }) => file.diff && !file.isRetired);
   if (edits.length === 0) return steps;
   const reads = edits.flatMap(fileChecks).flatMap((check) => check.reads ?? []);
   const save = (context: CheckContext) => {

@@ -6,6 +6,7 @@ import { REDACTED } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import { type HostSpecificTest, sharedOptions } from '../../host/files/host-specific-settings.ts';
 import { describeHiddenNames } from '../../host/files/redaction.ts';
+import { usedVariables } from '../../host/files/weave-variables.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
 import { apiSettingKey } from '../../host/startup/docker-api.ts';
@@ -48,6 +49,8 @@ type FileVariable = {
   readonly shown: string;
   /** Whether it is host-specific. */
   readonly mayDiffer: boolean;
+  /** Whether weave or its unit is known to use it. A sync deletes no other variable. */
+  readonly isUsed: boolean;
 };
 
 /** Returns what messages call a variable. Of PEERS, only the launch options in it are compared here, not the peers. */
@@ -62,7 +65,8 @@ const describeValue = (value: string): string =>
 /** Returns the variables in a host's environment files, by their label in messages; null if a file can't be read. */
 const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
   if (facts === null || facts.file.state !== 'there') return null;
-  const { files, variables: all, holders: argumentVariables } = analyzeStartup(facts);
+  const { files, directives, variables: all, holders: argumentVariables } = analyzeStartup(facts);
+  const isUsed = usedVariables(directives);
   if (files.some(({ state }) => state === 'unreadable')) return null;
   const entries = new Map<string, FileVariable>();
   for (const [name, { value, digest, file }] of all) {
@@ -76,6 +80,7 @@ const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
       compared: `${digest ?? ''} ${shared}`,
       shown: describeValue(shared),
       mayDiffer: !holdsLaunchArguments && isHostSpecific({ name, value }),
+      isUsed: isUsed(name),
     });
   }
   return entries;
@@ -99,6 +104,7 @@ const noteDifferences = (hosts: readonly ComparedHost[], name: string): void => 
   const usualHost = hosts.find((host) => comparedValue(host) === usualValue);
   for (const host of hosts) {
     if (host.variables === null || comparedValue(host) === usualValue) continue;
+    if (usualValue === NOT_SET && !host.variables.get(name)?.isUsed) continue;
     host.differences.push(
       `${describeHiddenNames(name)} ${bothValues(shownValue(host), shownValue(usualHost))}`,
     );

@@ -82,6 +82,22 @@ export const parseEnvironmentFile = (text: string): EnvironmentFile => {
   return { lines: text.match(/[^\n]*\n|[^\n]+/g) ?? [], entries };
 };
 
+/** An assignment with all its lines, or any other line, whose `name` is null. `text` includes the line end. */
+export type FileItem = { readonly name: string | null; readonly text: string };
+
+/** Splits a file into items. Their texts together give the file back. */
+export function fileItems(text: string): readonly FileItem[] {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const items: FileItem[] = [];
+  for (let at = 0; at < lines.length; at += 1) {
+    const entry = entries.find(({ firstLine }) => firstLine === at);
+    const last = entry?.lastLine ?? at;
+    items.push({ name: entry?.name ?? null, text: lines.slice(at, last + 1).join('') });
+    at = last;
+  }
+  return items;
+}
+
 /**
  * Returns the value of the variable that has the list of peers, including options; empty if the file doesn't set it.
  */

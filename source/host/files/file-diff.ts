@@ -119,6 +119,9 @@ const formatChange = ({ sign, part }: Change, removedTexts: ReadonlySet<string>)
     if (sign === '+ ' && removedTexts.has(text)) text = text.replace(REDACTED, '(hidden, another)');
     // The usual placeholder is "(removed)", which in a diff would read as deleted.
     text = text.replaceAll(REDACTED, '(hidden)');
+    const unnamed = sign === '- ' ? (part?.variables ?? []).filter((name) => !text.includes(`${name}=`)) : [];
+    if (unnamed.length > 0)
+      text = text.replace('(hidden)', unnamed.map((name) => `${name}=(hidden)`).join(' '));
   }
   return text.split('\n').map(toPrintable);
 };

@@ -28,6 +28,8 @@ export type FilePart = {
    * The name of the variable or directive, or a description if the name is hidden; null for comments and blank lines.
    */
   readonly sets: string | null;
+  /** The variables that it assigns and `shown` may hide. A diff names them if it removes the part. */
+  readonly variables?: readonly string[];
   /** Set for a directive such as `Description=`, which is only text: redacting it hides nothing that runs. */
   readonly isProse?: boolean;
   /** The value of a variable that holds arguments of `weave launch`, such as PEERS. It may have secrets. */
@@ -193,12 +195,19 @@ export const redactValue = (name: string, value: string, { holders, values }: Pa
   return values.includes(name) && isPlain(value) ? value : REDACTED;
 };
 
+/** Returns the names in those of the words that look like `JAVA_HOME=/opt/jdk`, and unlike a piece of a key. */
+export const plainlyAssigned = (words: readonly string[]): readonly string[] =>
+  words.flatMap((word) => /^([A-Z]{1,16}(?:_[A-Z]{1,16})*\d?)=[^=]/.exec(word)?.[1] ?? []);
+
 /** Redacts an assignment of an environment file. The result has as many lines as the original. */
 const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
   const [assignment, extraAssignment] = parseEnvironmentFile(text).entries;
   const { name = '', value = '' } = assignment ?? {};
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
-  if (!isHarmlessName(name, passed)) return { text, shown: REDACTED + lineEnds, sets: variableInLine(line) };
+  if (!isHarmlessName(name, passed)) {
+    const variables = plainlyAssigned([`${name}=${value}`]);
+    return { text, shown: REDACTED + lineEnds, sets: variableInLine(line), variables };
+  }
   // A carriage return ends a line for systemd too, so what looks like one line may hold another assignment.
   const mayHideAnotherLine = extraAssignment !== undefined || /\r(?!\n)/.test(text);
   const shownValue = mayHideAnotherLine ? REDACTED : redactValue(name, value, passed);

@@ -18,6 +18,7 @@ import {
   keepWhileHarmless,
   matcher,
   type PassedVariables,
+  plainlyAssigned,
   redactArguments,
   redactComment,
   redactValue,
@@ -185,7 +186,8 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
   const shown = hidesNothing
     ? lines.map((line) => (isComment(line) ? redactComment(line) : line)).join('\n')
     : keyAndEquals + words.join(' ');
-  return { text, shown, sets: key, isProse: PROSE.test(key) };
+  const variables = key === 'Environment' ? plainlyAssigned(unitWords(value).map((word) => word.text)) : [];
+  return { text, shown, sets: key, isProse: PROSE.test(key), ...(variables.length > 0 && { variables }) };
 };
 
 /** Returns the variables that the launch line in the text of a unit passes to weave. */

@@ -5,6 +5,7 @@ import {
   splitUnitWords,
   type WeaveCall,
 } from '../files/unit-directives.ts';
+import { isWeaveFile, usedVariables } from '../files/weave-variables.ts';
 import type { FileState } from '../host-facts.ts';
 import type { Argument, Startup, Variable } from './startup-model.ts';
 
@@ -12,7 +13,8 @@ import type { Argument, Startup, Variable } from './startup-model.ts';
 
 /**
  * Collects the variables for weave. `hidden` has the digests of the secrets that were removed from the unit.
- * As in systemd, files override `Environment=`, and `NAME=VALUE weave` overrides both.
+ * As in systemd, files override `Environment=`, and `NAME=VALUE weave` overrides both. The host's own variables
+ * in a file such as /etc/environment are left out.
  */
 export const collectVariables = (
   { directives, files, launch }: Pick<Startup, 'directives' | 'files' | 'launch'>,
@@ -25,8 +27,10 @@ export const collectVariables = (
       if (name) variables.set(name, { value, digest: hidden[name.toUpperCase()] ?? null, place });
     }
   };
+  const isUsed = usedVariables(directives);
   const addFile = (file: FileState) => {
     for (const [name, text] of Object.entries(file.settings)) {
+      if (!isUsed(name) && !isWeaveFile(file.name)) continue;
       // `file.variable`, usually PEERS, was read in two parts: its options are in `settings`, its peers in `peers`.
       const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
       const digest = name === 'WEAVE_PASSWORD' ? file.passwordDigest : file.hidden[name.toUpperCase()];

@@ -1,6 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
+import { clean } from '../../base/text/clean.ts';
 import { listNames } from '../../base/text/formatting.ts';
-import { msg } from '../../base/text/message.ts';
+import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { parseLaunchArguments, parseLaunchOptions } from '../../weave/launch-arguments.ts';
 import { SCRIPT_OPTION, whyContainerArgsFail, whyOptionInvalid } from '../../weave/valid-values.ts';
@@ -14,7 +15,7 @@ import { namesAfterPeers } from './expand-launch.ts';
 import { nextLaunch, nextRange } from './next-launch.ts';
 import { nextVersion } from './next-version.ts';
 import { fatalObstacle, type Obstacle } from './obstacle.ts';
-import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
+import { analyzeStartup, launchOption, launchVariable, malformedEntries } from './startup.ts';
 
 // Finds the launch options and variables in a host's files that would make weave exit at its start.
 // The systemd unit calls the `weave` script, which starts the router, weave's daemon, with these options.
@@ -133,6 +134,8 @@ const whyOrderFails = (facts: HostFacts, optionsAfterPeers: readonly string[]): 
   return `it takes ${listNames(misplaced)} for a peer, because options must come before the peers`;
 };
 
+const RESUME_WITH_PEERS = "--resume doesn't work with a list of peers";
+
 /** Returns why the router refuses options that are each valid alone. */
 const whyOptionsConflict = (
   facts: HostFacts,
@@ -150,7 +153,7 @@ const whyOptionsConflict = (
   if (whyAllocation) return whyAllocation;
   if (areAllOptionsKnown && isOn(option('tlsverify')) && option('tlscacert') === null)
     return '--tlsverify needs --tlscacert';
-  if (isOn(option('resume')) && peers?.length) return "--resume doesn't work with a list of peers";
+  if (isOn(option('resume')) && peers?.length) return RESUME_WITH_PEERS;
   if (!areAllOptionsKnown) return undefined;
   return whyOrderFails(facts, optionsAfterPeers);
 };
@@ -185,8 +188,17 @@ const whyLaunchFails = memoize((given: HostFacts): string | undefined => {
  * `subject` begins its sentence.
  */
 export const launchObstacle = (facts: HostFacts, subject = 'Weave'): Obstacle | null => {
+  const obstacle = (why: string, remedy: Message) =>
+    fatalObstacle((on) => msg`${subject} can't start on ${on}: ${why}.`, remedy);
   const why = whyLaunchFails(facts);
-  return why
-    ? fatalObstacle((on) => msg`${subject} can't start on ${on}: ${why}.`, 'Correct that first.')
-    : null;
+  if (why === RESUME_WITH_PEERS) return obstacle(why, 'Take --resume out of the launch line first.');
+  if (why) return obstacle(why, 'Correct that first.');
+  const [entry] = malformedEntries(withSecretsRevealed(facts));
+  if (entry === undefined) return null;
+  // Any other word may be a misplaced secret.
+  const named = /^[\d.:,;/]+$/.test(entry) ? `the entry ${clean(entry, 80)}` : 'an entry';
+  return obstacle(
+    `${named} of its list of peers is not an address or a host name`,
+    msg`Correct the entry, or write the complete list on every host: ${consoleCommand('adopt')}.`,
+  );
 };

@@ -177,6 +177,9 @@ export const readSetup = (
     runningArguments: clean(fields.first('running-arguments') ?? '', MOST_CHARACTERS) || null,
     containerArguments: clean(fields.first('container-arguments') ?? '', MOST_CHARACTERS) || undefined,
     isDebugging: parseYesNo(fields.first('container-debug')) ?? undefined,
+    ...(fields.first('open-file') && { openFiles: texts('open-file') }),
+    ...(fields.first('open-backup') && { openBackups: texts('open-backup') }),
+    ...(fields.first('backup') && { backups: texts('backup') }),
     unitFiles: filesOfKind('unit'),
     // `yes NAME` or `no NAME` tells whether a path or unit that the change asked about exists.
     has: new Map(

@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { SECRET_NAME } from '../../weave/harmless-patterns.ts';
 import { mayHoldPassword, splitArguments } from '../../weave/launch-arguments.ts';
-import { shortName } from '../address.ts';
+import { isMalformedEntry, shortName } from '../address.ts';
 import { type PassedVariables, referencedVariables } from '../files/redaction.ts';
 import { type FileLocation, findWeaveCalls } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
@@ -110,9 +110,17 @@ const findPassword = (
 
 type Facts = HostFacts | null | undefined;
 
-/** Returns the peers that weave is launched with on a host; null if that is not known. */
+/** Returns the entries in a host's list of peers that can be neither an address nor a name. */
+export const malformedEntries = memoize(
+  (facts: HostFacts): readonly string[] => analyzeStartup(facts).peers?.filter(isMalformedEntry) ?? [],
+);
+
+/**
+ * Returns the peers that weave is launched with on a host; null if that is not known. A list with a malformed entry
+ * doesn't tell whom it means.
+ */
 export const launchPeers = (facts: Facts): readonly string[] | null =>
-  facts ? analyzeStartup(facts).peers : null;
+  facts && malformedEntries(facts).length === 0 ? analyzeStartup(facts).peers : null;
 
 /** Returns the value of an option of `weave launch` on a host, such as `port`; null if it isn't given. */
 export const launchOption = (facts: Facts, name: string): string | null => {

@@ -66,6 +66,7 @@ exec 2>/dev/null </dev/null
 . ./probe/environment.sh
 . ./probe/docker.sh
 . ./probe/container.sh
+. ./probe/access.sh
 . ./probe/images.sh
 . ./probe/start.sh
 . ./probe/kernel.sh
@@ -222,6 +223,7 @@ main() {
   emit_env_files
   use_unit_settings
   emit_container
+  emit_open_files
   if ! wants files; then emit_firewall & fi
   emit_routes
   emit_script_version

@@ -3,15 +3,17 @@ import { type Message, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { BatchCommand } from '../../change/engine/run.ts';
 import type { HostCommand, HostOutcome } from '../../change/steps/action.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell, Sink } from '../../ports.ts';
 import type { Outcome, Progress } from '../../remote/command.ts';
+import { closeBackupsScript } from '../../remote/edit-file.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import { changeWithProgress } from '../transfer.ts';
 
 /** The lock of a change, and its shells on the hosts. */
 export type HostAccess = {
   readonly lock: HeldLock;
+  readonly hosts: readonly HostConfig[];
   readonly shellOf: (host: HostAddress) => ChangingShell;
   /** Returns a host's shell for commands that only read. */
   readonly read: (host: HostAddress) => RemoteShell;
@@ -44,13 +46,18 @@ export const unsent = (message: Message): Extract<Outcome, { kind: 'unsent' }> =
 export const noneSent = (commands: readonly HostCommand[], why: Message): readonly HostOutcome[] =>
   commands.map(({ on }) => ({ on, outcome: unsent(why) }));
 
-/** Returns the commands with the check of the lock in front of each, or why one of them may not be sent now. */
-const fenceAll = (commands: readonly BatchCommand[], lock: HeldLock) => {
+/**
+ * Returns the commands with the check of the lock and the closing of older backups in front of each, or why one of them
+ * may not be sent now.
+ */
+const fenceAll = (commands: readonly BatchCommand[], lock: HeldLock, hosts: readonly HostConfig[]) => {
   const { procedure: kind, id: change } = lock.report().record;
   const fenced: HostCommand[] = [];
-  for (const { on, command, step } of commands) {
+  for (const { on, command: given, step } of commands) {
     const fence = lock.fenceOf(on);
     if (!fence.ok) return fence;
+    const host = hosts.find(({ address }) => address === on);
+    const command = host ? { ...given, script: closeBackupsScript(host) + given.script } : given;
     fenced.push({ on, command: { ...fence.wrap(command), purpose: { kind, change, step } } });
   }
   return { ok: true, fenced } as const;
@@ -63,9 +70,9 @@ const fenceAll = (commands: readonly BatchCommand[], lock: HeldLock) => {
  */
 export const sendCommands = async (
   commands: readonly BatchCommand[],
-  { lock, shellOf, read, isAnnounced, logIntents, onProgress, laterInput, onEnded }: SendParts,
+  { lock, hosts, shellOf, read, isAnnounced, logIntents, onProgress, laterInput, onEnded }: SendParts,
 ): Promise<readonly HostOutcome[]> => {
-  const firstCheck = fenceAll(commands, lock);
+  const firstCheck = fenceAll(commands, lock, hosts);
   if (!firstCheck.ok) return noneSent(commands, `${firstCheck.why}.`);
   if (!isAnnounced) return noneSent(commands, 'the step was not written to a majority of the peers.');
   const problem = logIntents();
@@ -75,7 +82,7 @@ export const sendCommands = async (
   if (!hasMajority) return noneSent(commands, 'the lock did not answer on a majority of the peers.');
   if (silent.length > 0) return noneSent(commands, msg`the lock did not answer on ${listHosts(silent)}.`);
   // Logging and proving the lock may have taken long.
-  const finalCheck = fenceAll(commands, lock);
+  const finalCheck = fenceAll(commands, lock, hosts);
   if (!finalCheck.ok) return noneSent(commands, `${finalCheck.why}.`);
   const moreInput = async (write: Sink) => void (await write(new TextEncoder().encode(await laterInput)));
   return Promise.all(

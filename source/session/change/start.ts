@@ -170,6 +170,7 @@ export const startLockedChange = async (
     readHost: createHostReader(procedure, parts.read, clock),
     changing: {
       lock,
+      hosts: procedure.hosts,
       shellOf: parts.change,
       read: parts.read,
       testTraffic: createTrafficTester(session, parts, parts.onTrafficTested),

@@ -71,8 +71,15 @@ describe('the config screen', () => {
     ],
     [
       'a hidden value',
-      { file: { settings: { PEERS: '', WEAVE_MTU: '1400', X: '(removed)' }, hidden: { X: 'a' } } },
-      'Settings: X another value (hidden), the others not set.',
+      {
+        file: { settings: { PEERS: '', WEAVE_MTU: '1400', WEAVE_X: '(removed)' }, hidden: { WEAVE_X: 'a' } },
+      },
+      'Settings: WEAVE_X another value (hidden), the others not set.',
+    ],
+    [
+      'a variable of its own, which no sync would delete',
+      settings({ PEERS: '', WEAVE_MTU: '1400', TZ: 'UTC' }),
+      '',
     ],
     [
       'another value',

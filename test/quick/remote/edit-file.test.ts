@@ -24,7 +24,11 @@ describe('commands that edit files', () => {
       `write-environment '/etc/it'\\''s $(reboot)' r1 600`,
       'missing\n11\nPEERS="ä"\n',
     ],
-    [retireEnvironmentFile(peer, base, 'r1'), `retire-environment '/etc/it'\\''s $(reboot)' r1`, `${base}\n`],
+    [
+      retireEnvironmentFile(peer, base, ['/u']),
+      `retire-environment '/etc/it'\\''s $(reboot)' /u`,
+      `${base}\n`,
+    ],
     [writeUnit(peer, base, 'r1', text), 'write-unit weave.service r1 644', `${base}\n11\nPEERS="ä"\n`],
   ])(
     '$name shows neither the content nor its digest, by which a password could be guessed',
@@ -52,7 +56,7 @@ describe('commands that edit files', () => {
   });
 
   it('differ if only their input differs', () => {
-    const [one, other] = [base, 'b'.repeat(64)].map((each) => retireEnvironmentFile(peer, each, 'r1'));
+    const [one, other] = [base, 'b'.repeat(64)].map((each) => retireEnvironmentFile(peer, each));
     if (one === undefined || other === undefined) throw new Error('no commands');
     const { input: _, ...without } = one;
     expect(isSameCommand(one, { ...one })).toBe(true);

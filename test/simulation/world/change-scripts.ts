@@ -6,7 +6,7 @@ import type { REASONS } from '../../../source/host/reasons.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { restoreUnits } from './application-scripts.ts';
 import { findDockerContainer } from './docker.ts';
-import { modeOf, rewrite } from './files.ts';
+import { backupsBeside, modeOf, rewrite } from './files.ts';
 import { hookScripts } from './hook-scripts.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
 import { upgradeScripts } from './upgrade-scripts.ts';
@@ -15,20 +15,29 @@ import { upgradeScripts } from './upgrade-scripts.ts';
 const refuse = (code: number, word: keyof typeof REASONS.command, data = ''): Result =>
   result(code, '', `weave-console-reason ${word} ${data}\n`);
 
-/** Without content in the input, the file goes. The first edit of the change `id` keeps the old one. */
+/** The first edit of the change `id` keeps the old one. */
 const swapFile = (
   { files }: Machine,
   [path = '', id, mode]: readonly (string | undefined)[],
   input: string,
 ): Result => {
-  const [base, size, ...lines] = input.split('\n');
+  const [base, _size, ...lines] = input.split('\n');
   const [old, content, backup] = [files.read(path), lines.join('\n'), `${path}.weave-console-${id}`];
   if (base !== (old === null ? 'missing' : sha256(old))) return refuse(65, 'file-changed', path);
   if (content === old && (mode !== 'private' || modeOf(files, path) === '600')) return result(0);
-  if (old !== null && !files.has(backup)) rewrite(files, backup, old, modeOf(files, path));
+  if (old !== null && !files.has(backup)) files.write(backup, old, 0o600);
   if (mode === 'private') files.write(path, content, 0o600);
-  else if (size) rewrite(files, path, content, mode);
-  else files.remove(path);
+  else rewrite(files, path, content, mode);
+  return result(0);
+};
+
+const retire: Script = ({ files }, paths, input) => {
+  const [[path = ''], [base]] = [paths, input.split('\n')];
+  if (base !== 'missing') {
+    if (base !== sha256(files.read(path) ?? '')) return refuse(65, 'file-changed', path);
+    files.remove(path);
+  }
+  for (const backup of backupsBeside(files, paths)) files.remove(backup);
   return result(0);
 };
 
@@ -75,7 +84,7 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     const ended = swapFile(machine, [path, id, mode], input);
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
   },
-  'retire-environment': swapFile,
+  'retire-environment': retire,
   'write-unit': (machine, _, input) => swapFile(machine, [hostPaths.unit, 'unit'], input),
   'unit-enable': systemctl,
   'unit-enable-now': systemctl,

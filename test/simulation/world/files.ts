@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { HostFiles } from '../../../source/demo/machine/files.ts';
 
 /** On a host of the practice cluster, `usr/local/bin` is a link to `bin`. */
@@ -38,3 +39,9 @@ export const modeOf = (files: HostFiles, place: string): string | undefined =>
 /** Writes a file, and keeps its mode. `mode` is that of a new one. */
 export const rewrite = (files: HostFiles, place: string, text: string, mode = '644'): void =>
   files.write(place, text, Number.parseInt(modeOf(files, place) ?? mode, 8));
+
+/** Models `find_backups` of `lib/backups.sh`. */
+export const backupsBeside = (files: HostFiles, paths: readonly string[]): readonly string[] =>
+  [...new Set(paths.map((path) => dirname(path)))].flatMap((folder) =>
+    files.list(folder).flatMap((name) => (name.includes('.weave-console-') ? `${folder}/${name}` : [])),
+  );

@@ -11,7 +11,7 @@ import type { LockPeer } from '../../support/lock/lock-peer.ts';
 import { applicationFields, clientLines, singleStackLines } from './application-scripts.ts';
 import { bridgeFields } from './bridge-script.ts';
 import { exampleAnswers } from './example-answers.ts';
-import { modeOf } from './files.ts';
+import { backupsBeside, modeOf } from './files.ts';
 import { debtFields, hookFields, readyFields } from './hook-scripts.ts';
 import { call, passwordIn, sha256 } from './programs.ts';
 import { upgradeFields } from './upgrade-scripts.ts';
@@ -126,6 +126,12 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
       is('unit-mode', '644') +
       is('unit-file-digest', sha256(unit)) +
       is('unit-content', `${unit}.`);
+  const startupFiles = [...(unit === null ? [] : [hostPaths.unit]), hostPaths.environmentFile];
+  for (const backup of backupsBeside(
+    files,
+    startupFiles.map((place) => files.path(place)),
+  ))
+    out += is('backup', backup);
   if (deep.includes('starts')) {
     out += is('systemd', `${system.systemd}`) + is('disk', '9000000 /var/lib/docker');
     const ofOwner = [...images].filter((name) => name.startsWith(`${imageOwner(scriptVersion)}/`));

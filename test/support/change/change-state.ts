@@ -153,10 +153,7 @@ export const expectRemoved = async (
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
     expect(folderOn(site, host, 'etc/sysconfig')).toHaveLength(2);
   }
-  expect(fileOn(site, target, 'etc/sysconfig/weave')).toBe(null);
-  const [kept, ...more] = folderOn(site, target, 'etc/sysconfig');
-  expect(more).toEqual([]);
-  expect(fileOn(site, target, `etc/sysconfig/${kept}`)).toBe(environmentOf(before));
+  expect(folderOn(site, target, 'etc/sysconfig')).toEqual([]);
   expect(folderOn(site, target, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);
   const { peers, spares } = site.demo.testbed;
   const gone = [...peers, ...spares].find(({ host }) => host.address === target);

@@ -238,7 +238,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
     b,
     weave.weaveReset(b),
     readHostCommand(b),
-    thenRemoveTombstones(retireEnvironmentFile(b, sha256(both), 'tour'), b, [name]),
+    thenRemoveTombstones(retireEnvironmentFile(b, sha256(both)), b, [name]),
   );
 
   if (hosts.release === '2.8.1') return answers;

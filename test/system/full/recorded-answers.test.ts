@@ -11,6 +11,7 @@ import { runWorkload } from '../../../source/demo/workload.ts';
 import { allFacts } from '../../../source/host/facts/table.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import * as connection from '../../../source/remote/connection.ts';
+import { closeBackupsScript } from '../../../source/remote/edit-file.ts';
 import {
   clearDebtLine,
   debtFile,
@@ -85,6 +86,7 @@ const notSimulated = [
 /** A new fact is compared as soon as a recording has it. */
 const notRecordedYet = allFacts
   .flatMap(([name, { fields }]) => (isModelled(name) ? [] : Object.keys(fields)))
+  .concat('backup', 'open-file', 'open-backup')
   .filter((field) => releases.every((release) => !JSON.stringify(recorded(release)).includes(`= ${field} `)));
 
 const tours = new Map<Release, Promise<Answers>>();
@@ -147,6 +149,7 @@ const helperFiles = [
 
 /** The functions of the other files that build no command. */
 const helpers: readonly unknown[] = [
+  closeBackupsScript,
   fenceRefusal,
   pathWithFormat,
   traffic.linesOfKind,

@@ -192,7 +192,7 @@ const changeTour = async (by: 'script' | 'model') => {
     removeTombstones(peer, [name]),
     addTombstone(peer, { ...mark, run: 'two' }),
     write('missing'),
-    retireEnvironmentFile(peer, sha256(file), 'one'),
+    retireEnvironmentFile(peer, sha256(file)),
     thenRemoveTombstones(write('missing'), peer, [name]),
     weave.weaveForget(peer, [mark.address]),
     weave.weaveConnect(peer, mark.address),

@@ -20,7 +20,12 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { type Command, commandLine, revealInput } from '../../../source/remote/command.ts';
-import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
+import {
+  closeBackupsScript,
+  retireEnvironmentFile,
+  writeEnvironmentFile,
+  writeUnit,
+} from '../../../source/remote/edit-file.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { needs } from '../../support/runner/requirements.ts';
 
@@ -88,7 +93,21 @@ describe('what the file is besides its bytes', () => {
     const { mode, uid, gid } = statSync(at());
     expect(mode & 0o777).toBe(0o640);
     if (root) expect([uid, gid]).toEqual([7, 8]);
-    expect(statSync(at('weave.weave-console-r1')).mode & 0o777).toBe(0o640);
+    expect(statSync(at('weave.weave-console-r1')).mode & 0o777).toBe(0o600);
+    if (root) expect(statSync(at('weave.weave-console-r1')).uid).toBe(0);
+  });
+
+  it.each(['600', 'private'] as const)('keeps its SELinux label with the mode %s', needs('root'), (mode) => {
+    writeFileSync(at(), OLD);
+    const label = 'system_u:object_r:etc_t:s0';
+    // Stand-ins that keep a label in a file, since only some file systems take one.
+    mkdirSync(at('bin'));
+    const stat = `case "$*" in *%C*/weave) echo ${label} ;; *%C*) cat ${at('label')} ;; *) exec /usr/bin/stat "$@" ;; esac`;
+    writeFileSync(at('bin/stat'), `#!/bin/sh\n${stat}\n`, { mode: 0o755 });
+    writeFileSync(at('bin/chcon'), `#!/bin/sh\necho "$@" >${at('label')}\n`, { mode: 0o755 });
+    const command = writeEnvironmentFile(peer(), digest(OLD), 'r1', new Secret(NEW), mode);
+    expect(run(command, { before: `PATH=${at('bin')}:$PATH; ` }).status).toBe(0);
+    expect(readFileSync(at('label'), 'utf8')).toBe(`${label} ${at('.weave.weave-console-r1')}\n`);
   });
 
   it('keeps a symlink, and replaces what it points to', () => {
@@ -221,7 +240,7 @@ describe('a whole file by standard input', () => {
     writeFileSync(at(), 'old');
     for (const command of [
       writeEnvironmentFile(peer(), digest('old'), 'r1', text),
-      retireEnvironmentFile(peer(), digest('old'), 'r1'),
+      retireEnvironmentFile(peer(), digest('old')),
     ])
       refused(run(command, { instead }), 'input-cut');
     expect(content()).toEqual([['weave', 'old']]);
@@ -266,13 +285,9 @@ describe('a file with a password', () => {
       });
 
   it.each(
-    [0o600, 0o640, 0o604].flatMap((mode) =>
-      [[], ['ln']].flatMap((broken) =>
-        shells.map((shell) => [mode.toString(8), shell, mode, broken] as const),
-      ),
-    ),
-  )('of mode %s is opened to nobody, not even for a moment, by %s: %s %j', (_, shell, mode, broken) => {
-    const before = watched(broken);
+    [0o600, 0o640, 0o604].flatMap((mode) => shells.map((shell) => [mode.toString(8), shell, mode] as const)),
+  )('of mode %s is opened to nobody, not even for a moment, by %s', (_, shell, mode) => {
+    const before = watched([]);
     mkdirSync(at(etc));
     const file = at('etc/weave');
     const text = 'PEERS="a"\nWEAVE_PASSWORD="hunter2"\n';
@@ -288,20 +303,18 @@ describe('a file with a password', () => {
     });
     const write = by(writeEnvironmentFile(one, digest(text), 'r1', new Secret(`${text}A=1\n`)));
     expect(run(write, { before })).toMatchObject({ status: 0 });
-    const retire = by(retireEnvironmentFile(one, digest(`${text}A=1\n`), 'r2'));
-    expect(run(retire, { before })).toMatchObject({ status: 0 });
-    expect(readdirSync(at(etc)).sort()).toEqual(['weave.weave-console-r1', 'weave.weave-console-r2']);
+    expect(readdirSync(at(etc)).sort()).toEqual(['weave', 'weave.weave-console-r1']);
     expect(new Set(seen().map(({ name }) => name))).toEqual(
-      new Set(['weave', '.weave.weave-console-r1', 'weave.weave-console-r1', 'weave.weave-console-r2']),
+      new Set(['weave', '.weave.weave-console-r1', '.weave.weave-console-r1.old', 'weave.weave-console-r1']),
     );
     for (const one of seen()) {
       expect(one.mode & ~mode).toBe(0);
-      if (!one.name.startsWith('.')) expect(one).toMatchObject({ mode, owner });
+      if (one.name === 'weave') expect(one).toMatchObject({ mode, owner });
+      else if (one.name !== '.weave.weave-console-r1') expect(one.mode).toBe(0o600);
     }
-    for (const name of readdirSync(at(etc))) {
-      const kept = statSync(at(`etc/${name}`));
-      expect([kept.mode & 0o777, `${kept.uid}:${kept.gid}`]).toEqual([mode, owner]);
-    }
+    const retire = by(retireEnvironmentFile(one, digest(`${text}A=1\n`)));
+    expect(run(retire, { before })).toMatchObject({ status: 0 });
+    expect(readdirSync(at(etc))).toEqual([]);
   });
 
   it.each(shells)('that is new is for root alone from its first moment on, by %s', (shell) => {
@@ -319,18 +332,11 @@ describe('a file with a password', () => {
     expect(new Set(seen().map(({ mode }) => mode))).toEqual(new Set([0o600]));
   });
 
-  it('is not replaced where what it was can not be kept as closed as it is', () => {
-    const before = watched(['ln']);
+  it('is not replaced if its backup cannot be closed', () => {
+    const before = watched(['chmod']);
     mkdirSync(at(etc));
     const file = at('etc/weave');
     writeFileSync(file, 'old');
-    chmodSync(file, 0o600);
-    // A copy that lets others read, as on a file system that knows no modes.
-    writeFileSync(
-      at(`${watch}/cp`),
-      '#!/bin/sh\n/bin/cp "$@"\ncase $* in *"/weave.weave"*) /bin/chmod 644 "$4" ;; esac\n',
-      { mode: 0o755 },
-    );
     const one = inventoryPeer({ environmentFile: file });
     const result = run(writeEnvironmentFile(one, digest('old'), 'r1', new Secret('new')), { before });
     refused(result, 'no-space');
@@ -338,28 +344,55 @@ describe('a file with a password', () => {
   });
 });
 
-describe('taking a file away', () => {
-  const retire = (base: string) => run(retireEnvironmentFile(peer(), base, 'r1'));
+describe('the copies that earlier changes have left', () => {
+  const COPIES = [
+    'weave.weave-console-a',
+    'weave.weave-console-a.retired',
+    '.old.weave.weave-console-b',
+    '.weave.weave-console-draft',
+    'etc/systemd/system/weave.service.weave-console-a',
+    'etc/systemd/system/weave.service.d/gone.conf.weave-console-a',
+  ];
+  const unit = () => at('etc/systemd/system/weave.service');
+  beforeEach(() => {
+    mkdirSync(`${unit()}.d`, { recursive: true });
+    for (const name of [...COPIES, 'weave', 'network']) writeFileSync(at(name), OLD, { mode: 0o644 });
+  });
+  const left = () => [...COPIES, 'weave', 'network'].filter((name) => existsSync(at(name)));
 
-  it('keeps it beside its place, and is done when it is done', () => {
-    writeFileSync(at(), 'PEERS=x\n');
-    expect(retire(digest('PEERS=x\n'))).toMatchObject({
-      status: 0,
-      stdout: '',
-    });
-    expect(content()).toEqual([['weave.weave-console-r1', 'PEERS=x\n']]);
-    expect(retire('missing').status).toBe(0);
-    refused(retire(digest('PEERS=x\n')), 'file-changed');
+  it('are closed before any command, and no other file is', () => {
+    const layout = {
+      hostname: 'h1',
+      root: folder,
+      hasUnit: true,
+      environmentFiles: [],
+      unitFiles: [],
+      needs: [],
+    };
+    const script = closeBackupsScript({ ...peer(), layout });
+    expect(spawnSync('sh', ['-c', `${script}echo "$1"`, 'sh', 'own'], { encoding: 'utf8' }).stdout).toBe(
+      'own\n',
+    );
+    expect(left().filter((name) => statSync(at(name)).mode & 0o077)).toEqual(['weave', 'network']);
   });
 
-  it('overwrites nothing that was kept before', () => {
-    writeFileSync(at(), 'two');
-    writeFileSync(at('weave.weave-console-r1'), 'one');
-    retire(digest('two'));
-    expect(content().sort()).toEqual([
-      ['weave.weave-console-r1', 'one'],
-      ['weave.weave-console-r1.retired', 'two'],
-    ]);
+  it('are deleted with the file of a host that leaves', () => {
+    expect(run(retireEnvironmentFile(peer(), digest(OLD), [unit()]))).toEqual({
+      status: 0,
+      stdout: '',
+      stderr: '',
+    });
+    expect(left()).toEqual(['network']);
+  });
+
+  it('are deleted without a file that is to stay', () => {
+    expect(run(retireEnvironmentFile(peer(), 'missing', [unit()])).status).toBe(0);
+    expect(left()).toEqual(['weave', 'network']);
+  });
+
+  it('stay if the file has changed', () => {
+    refused(run(retireEnvironmentFile(peer(), digest('other'), [unit()])), 'file-changed');
+    expect(left()).toHaveLength(COPIES.length + 2);
   });
 });
 

@@ -7,6 +7,7 @@ import { withPlannedState } from '../../../source/change/engine/open-run.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
 import { buildTasks, tasksToConfirm } from '../../../source/change/engine/tasks.ts';
 import { type ChangeKind, changeKinds } from '../../../source/change/procedures/index.ts';
+import { createStepPlanner, tryAhead } from '../../../source/change/steps/look-ahead.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
 import { hostWords, parseChange } from '../../../source/cli/change/arguments.ts';
 import { resolveHosts } from '../../../source/cli/find/find-host.ts';
@@ -56,9 +57,27 @@ const expectRealCommand = (line: string): void => {
   expect(spawnSync('sh', ['-n', '-c', line]).status, line).toBe(0);
   for (const command of line.replace(/ +#.*/, '').split(/; | && /))
     expect(command).toMatch(
-      /^(?:(?:weave|systemctl|docker)(?: [a-z\d-][^ A-Z]*)+|(?:mv|ln -f)(?: \/\S+){2})$/,
+      /^(?:(?:weave|systemctl|docker)(?: [a-z\d-][^ A-Z]*)+|(?:mv|ln -f)(?: \/\S+){2}|rm \/\S+)$/,
     );
 };
+
+/** Each host that gets a new unit or environment file, and stays, had its result judged by the pre-check. */
+function expectEditsJudged({ procedure, context }: Run, site: Site): void {
+  const edited = readJournal(site).flatMap((entry) =>
+    entry.kind === 'intent' &&
+    /\bwrite-(?:environment|unit)/.test(entry.command) &&
+    !/^retire/.test(entry.step)
+      ? entry.on
+      : [],
+  );
+  const [preCheck] = procedure.steps(procedure.initialState);
+  const isJudged = preCheck?.preconditions.some(({ id }) => id === 'result-starts');
+  const judged =
+    preCheck && context && isJudged
+      ? tryAhead(createStepPlanner(preCheck, procedure.steps)(context)).results
+      : null;
+  expect(edited.filter((host) => !judged?.has(host))).toEqual([]);
+}
 
 it.each(changeKinds)('%s runs to its end, and leaves a healthy cluster', async (kind) => {
   const { words, demo, prepare, peersAfter, leaves } = changeExamples[kind];
@@ -81,6 +100,7 @@ it.each(changeKinds)('%s runs to its end, and leaves a healthy cluster', async (
   const sent = readJournal(site).flatMap((entry) => (entry.kind === 'intent' && entry.says) || []);
   for (const line of [...sent, ...plan.flatMap((text) => /^\$ (.*)/.exec(text)?.[1] ?? [])])
     expectRealCommand(line);
+  expectEditsJudged(planned as Run, site);
   await closeConsole(anna);
 
   const running = site.demo.testbed.world.weavers().map(({ host }) => host.name);

@@ -9,13 +9,15 @@ import {
   isSameList,
   withPeerList,
 } from '../../../host/files/environment-edit.ts';
+import { mergeCopy } from '../../../host/files/environment-merge.ts';
 import type { HostSpecificTest } from '../../../host/files/host-specific-settings.ts';
+import { isWeaveFile, usedVariables } from '../../../host/files/weave-variables.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { copyRules, copyUnitText, haveSameUnit, type NamedHost } from '../../../host/startup/copy-unit.ts';
 import { environmentFiles } from '../../../host/startup/effective-unit.ts';
-import { launchPeers } from '../../../host/startup/startup.ts';
+import { analyzeStartup, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
 import { inferHostSpecificTest } from '../../../host/startup/startup-settings.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
@@ -130,7 +132,7 @@ export const sourceFile = ({ from, to, sourceFacts }: ConfigCopy, path: string) 
 
 /**
  * Returns the new text of the target's environment file `path`, or null if it can't be copied. If given, `list`
- * replaces the peers in the file that has them.
+ * replaces the peers in the file that has them. The target keeps all lines that aren't weave's.
  */
 export const copiedEnvironmentText = (
   copy: ConfigCopy,
@@ -142,9 +144,17 @@ export const copiedEnvironmentText = (
   if (!file || source === undefined) return null;
   const keepsPeerList = list === null || file !== copy.sourceFacts.file || file.peers?.join() === list.join();
   const text = keepsPeerList ? source : withPeerList(source, list, file.variable);
-  if (!text) return text;
-  const targetText = findFile(copy.targetFacts, path)?.content?.reveal() ?? '';
-  return copyEnvironmentFile(text, targetText, copy.rules);
+  const target = findFile(copy.targetFacts, path);
+  const targetText = target?.content?.reveal() ?? '';
+  const adapted = text && copyEnvironmentFile(text, targetText, copy.rules);
+  if (adapted === null) return null;
+  // In weave's own file, what only the target's old launch line uses goes, too.
+  const ofOldLaunch = isWeaveFile(path) ? passedVariables(copy.targetFacts).names : [];
+  const isUsedBySource = usedVariables(analyzeStartup(copy.sourceFacts).directives);
+  const isUsed = (name: string) => isUsedBySource(name) || ofOldLaunch.includes(name);
+  const merged = mergeCopy(adapted, targetText, isUsed, isWeaveFile(path));
+  // The unit may fail without the file, and an empty text would write none.
+  return merged === '' && target?.state === 'missing' ? '# The unit of weave reads this file.\n' : merged;
 };
 
 /**

@@ -77,12 +77,15 @@ const identityInSharedSettings = (host: HostAddress, settingNames: string) =>
 const withOldHostValues = ({ rules }: ConfigCopy, oldText: string, newText: string): string | null =>
   copyEnvironmentFile(newText, oldText, { ...rules, derive: ({ value }) => value });
 
+const sortedLines = (text: string): string => text.split('\n').filter(Boolean).sort().join('\n');
+
 /** Whether the target's new file keeps the host-specific values of its old file, such as its nickname. */
 function keepsHostSpecificValues(copy: ConfigCopy, oldText: string, newText: string | undefined): boolean {
   // Without a new text, only test that the old values can be carried over at all.
   if (newText === undefined) return withOldHostValues(copy, oldText, '') !== null;
   // If the new text has the old values already, putting them in changes nothing.
-  return withOldHostValues(copy, oldText, newText) === newText;
+  const withOldValues = withOldHostValues(copy, oldText, newText);
+  return withOldValues !== null && sortedLines(withOldValues) === sortedLines(newText);
 }
 
 /** Warns of settings that make weave listen on an address of the source, and that the target's new text lacks. */

@@ -9,13 +9,7 @@ import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { LAST_WITH_LEGACY } from '../../../host/release.ts';
 import { fallbackObstacle } from '../../../host/startup/bridge-obstacles.ts';
-import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
-import {
-  launchObstacle,
-  listeners,
-  nextOptions,
-  runningOptions,
-} from '../../../host/startup/launch-obstacles.ts';
+import { listeners, nextOptions, runningOptions } from '../../../host/startup/launch-obstacles.ts';
 import { configuredMtu } from '../../../host/startup/next-launch.ts';
 import { fatalObstacle, type Obstacle, possibleObstacle } from '../../../host/startup/obstacle.ts';
 import { type Assignments, assignVariables, factsAfterEdit } from '../../../host/startup/settings-edit.ts';
@@ -181,9 +175,9 @@ const readsFor = (ids: readonly HostAddress[], values: Assignments) => [
   ...(needsNewBridge(values) ? readsOn(ids, 'starts') : []),
 ];
 
-/** Checks that weave on every host starts and works with the new values. */
+/** Checks that weave on every host works with the new values. `startsAfterChange` has the rules for any edit. */
 export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Check =>
-  checkOn(readsFor(ids, values), 'values-work', 'Weave starts with the new settings', (context) => {
+  checkOn(readsFor(ids, values), 'values-work', 'Weave works with the new settings', (context) => {
     const refused = mergeIssues([...values].map((assignment) => whyRefused(assignment) ?? null));
     if (refused) return refused;
     const otherPeerCount = ids.length - 1;
@@ -192,12 +186,8 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
       const after = facts && factsAfterEdit(facts, assignVariables(values));
       if (!facts || !after) return [id, null] as const;
       const edited = { peer: state?.peer, before: withSecretsRevealed(facts), after, values };
-      const docker = dockerObstacle(after);
-      const breaksDocker = docker?.weight === 'fatal' && dockerObstacle(facts)?.weight !== 'fatal';
       const obstacles = [
         optionValueObstacle(edited),
-        launchObstacle(after, 'After this change, weave'),
-        breaksDocker ? docker : null,
         listenerObstacle(edited),
         bridgeObstacle(edited),
         limitObstacle(edited, otherPeerCount),

@@ -5,7 +5,6 @@ import { containerLaunch } from '../../../cluster/adoption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import {
   assignPassword,
   factsAfterEdit,
@@ -19,7 +18,6 @@ import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { checkAllReports } from '../reports.ts';
 import { inconclusive, warn } from '../result.ts';
-import { obstaclesToIssues } from '../service/obstacles.ts';
 
 // Checks for a change of the password. They compare passwords in memory, and never put one into a result.
 
@@ -41,18 +39,6 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
     if (unaffected.length === 0) return null;
     const advice = msg`By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run ${shellRef('systemctl daemon-reload')}.`;
     return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. ${advice}`;
-  });
-
-/** Checks that weave would still start on every host, with its present options and the wanted password. */
-export const startsWithPassword = (ids: readonly HostAddress[], wanted: PasswordLookup): Check =>
-  checkOn(ids, 'values-work', 'Weave starts with the new settings', (context) => {
-    const edit = assignPassword(wanted(context) ?? null);
-    const obstacleByHost = ids.map((id) => {
-      const { facts } = lookUpHost(context, id);
-      const after = facts && factsAfterEdit(facts, edit);
-      return [id, after && launchObstacle(after, 'After this change, weave')] as const;
-    });
-    return mergeIssues(obstaclesToIssues(obstacleByHost));
   });
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */

@@ -7,6 +7,7 @@ import type { FileDiff } from '../../../host/files/file-diff.ts';
 import { redactSettingName } from '../../../host/files/redaction.ts';
 import { displayPath } from '../../../host/files/unit-directives.ts';
 import { redactUnit } from '../../../host/files/unit-redaction.ts';
+import { usedVariables } from '../../../host/files/weave-variables.ts';
 import type { HostFacts, UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
@@ -252,7 +253,12 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
 function launchDifferences(context: CheckContext, source: HostFacts, target: HostFacts): readonly string[] {
   const sourceSettings = settingsOfHost(source);
   const targetSettings = settingsOfHost(target);
-  const variables = [source, target].flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
+  const [ofSource, ofTarget] = [analyzeStartup(source), analyzeStartup(target)];
+  // A copy leaves the target its other variables.
+  const variables = [
+    ...ofSource.variables.keys(),
+    ...[...ofTarget.variables.keys()].filter(usedVariables(ofTarget.directives)),
+  ];
   const isHostSpecific = hostSpecificTestFor(context);
   const names = new Set([...sourceSettings.keys(), ...targetSettings.keys()]);
   return [...names].filter((name) => {

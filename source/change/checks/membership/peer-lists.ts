@@ -9,7 +9,6 @@ import {
 } from '../../../base/text/message.ts';
 import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
-import { findFile } from '../../../cluster/host-layout.ts';
 import { leftoverHosts, undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
@@ -259,15 +258,6 @@ export const fileListsPeers = (
     }),
   );
 };
-
-/** Checks that the environment file of a removed host is no longer at `path`. */
-export const fileRetired = (id: HostAddress, path: string): Check =>
-  hostCheck(id, 'file-retired', msg`${hostRef(id)} has no PEERS any more`, (facts) => {
-    const state = findFile(facts, path)?.state ?? 'unreadable';
-    if (state === 'missing') return null;
-    if (state === 'unreadable') return inconclusive(msg`${path} on ${hostRef(id)} can't be read.`);
-    return msg`${path} on ${hostRef(id)} is still there.`;
-  });
 
 /**
  * Returns a check that warns if a peer accepted as absent can be read, and lacks the new PEERS. A peer that is

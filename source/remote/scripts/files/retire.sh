@@ -1,21 +1,21 @@
-# Renames a file to the name of its backup, if it is still what the console has seen.
+# Deletes the environment file of a host that has left, if it is still what the console has seen, and all backups.
 #
-# Arguments: the file, id of the change, and perhaps `hidden`.
-# Input:     the sha256 that the file must have (or `missing`) on one line.
+# Arguments: the file, then the other files by which weave starts.
+# Input:     the sha256 that the file must have on one line, or `missing` to delete only backups.
 # Output and exit codes: see lib/edit.sh.
 
-file=$1 id=$2 mode=
-# Any value but `hidden` is ignored: it may be the first argument of a script that the console has appended.
-backup_kind=${3-}
+file=$1
+id= mode= backup_kind=
 
 . ./lib/edit.sh
-. ./lib/flush.sh
+. ./lib/backups.sh
 
 exec </dev/null
-# Refuses unless the file's sha256 is $base, from the input. Sets $real (after symlinks), its $dir, and $backup.
-check_file
-[ "$base" != missing ] || exit 0
-# Don't overwrite a backup from an earlier step of this change.
-[ ! -e "$backup" ] || backup=$backup.retired
-mv -- "$real" "$backup" 2>/dev/null || refuse 65 read-only "$real"
-flush "$backup" || :
+find_backups "$@"
+if [ "$base" != missing ]; then
+  # Refuses unless the file's sha256 is $base, from the input. Sets $real, the file after symlinks.
+  check_file
+  rm -f -- "$real" 2>/dev/null || refuse 65 read-only "$real"
+fi
+delete_backup() { rm -f -- "$1" 2>/dev/null || refuse 70 backup-stays "$1"; }
+each_backup delete_backup

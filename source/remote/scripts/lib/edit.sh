@@ -2,9 +2,9 @@
 # `missing` and there is no file. lib/write.sh does the swap, with the paths that are chosen here:
 #
 # - A rename in the folder of the real file replaces it: symlinks stay, and no reader sees half a file.
-# - The new file starts as a copy of the old one, with mode, owner and ACL. So nobody else can read it at any time.
+# - The new file starts as a copy of the old one, with mode, owner, ACL and SELinux label. So nobody else can read it at any time.
 # - The old file is kept as FILE.weave-console-ID, or as .old.FILE.weave-console-ID where a wildcard of systemd would
-#   match that.
+#   match that. Only root can read it.
 #
 # Needs:      $file, $id (of the change), $mode (for a new file), $backup_kind (`hidden` for the second name).
 # Input:      $base on one line. It is not an argument, because every user of the host can see those, and could test

@@ -2,7 +2,7 @@
 # `refuse CODE REASON` ends the script: with 65 if the file is unchanged, and with 70 if it may have been replaced.
 #
 # A new file gets the mode $mode, and an existing file keeps its attributes. If $mode is `private`, either gets mode
-# 600, and an existing file keeps only its owner and group.
+# 600, and an existing file keeps only its owner, its group and its SELinux label.
 #
 # Input: after the line of lib/edit.sh, the number of bytes on one line, then the new content.
 # Uses:  from lib/edit.sh, $base (the expected sha256, or `missing`), $real (the file after symlinks), its $dir, $new
@@ -11,6 +11,7 @@
 
 . ./lib/edit.sh
 . ./lib/flush.sh
+. ./lib/label.sh
 
 # attributes FILE: prints mode, owner and group.
 # shellcheck disable=SC2012 # No names are read from ls.
@@ -23,7 +24,7 @@ has_attributes() { [ "$(attributes "$real")" = "$(attributes "$1")" ]; }
 # Creates $new with the attributes that the file must have. It is removed when the script ends.
 create_new() {
   [ "$base" = missing ] || [ -w "$real" ] || refuse 65 read-only "$real"
-  trap 'rm -f -- "$new"' EXIT
+  trap 'rm -f -- "$new" "$new.old"' EXIT
   trap "exit 65" HUP INT TERM
   rm -f -- "$new" 2>/dev/null
   # With -C the shell creates the file anew, and follows no symlink that somebody has put there.
@@ -38,6 +39,14 @@ create_new() {
     copy_to "$new" || refuse 65 no-space "$new"
     has_attributes "$new" || refuse 65 no-attributes "$real"
   fi
+  keep_label "$real" "$new" || refuse 65 no-attributes "$real"
+}
+
+# Copies the real file to $backup: whole or not at all, and for its owner alone, whatever ACL the folder hands down.
+make_backup() {
+  rm -f -- "$new.old"
+  (set -C; : >"$new.old") && chmod -- 600 "$new.old" && cat -- "$real" >"$new.old" &&
+    [ "$(digest <"$new.old")" = "$base" ] && flush "$new.old" && mv -f -- "$new.old" "$backup"
 }
 
 # Keeps the real file as $backup, renames $new over the real file, and reads that back.
@@ -52,8 +61,7 @@ swap_in_new() {
   # $made is the backup if this call creates it, so that it can be removed if the rename fails.
   made=
   if [ "$base" != missing ] && [ ! -e "$backup" ]; then
-    ln -- "$real" "$backup" 2>/dev/null || { copy_to "$backup" && has_attributes "$backup"; } ||
-      { rm -f -- "$backup"; refuse 65 no-space "$backup"; }
+    make_backup 2>/dev/null || refuse 65 no-space "$backup"
     made=$backup
   fi
 

@@ -15,6 +15,8 @@ environment_awk=$(cat ./probe/environment.awk)
 # The content of the files whose settings count for Docker and weave.
 env_text=
 regular_files=
+# The environment files that were looked for, one on each line.
+env_files=
 
 # read_file KIND PATH: begins the facts of a file, and sets $content to its first bytes and a dot.
 # Fails if the file is missing, or if this user may not look for it. For a change, it also prints the file as it is.
@@ -114,13 +116,12 @@ emit_env_files() {
   fi
 
   # Print each file, and skip those already seen.
-  seen=$nl
   for file in $files$more_env_files; do
     unset IFS
     # A `?` marks a path of `--environment`, which still lacks $root.
     case $file in \?*) file=$root${file#?} ;; esac
-    case $seen in *"$nl$file$nl"*) continue ;; esac
-    seen=$seen$file$nl
+    case $nl$env_files in *"$nl$file$nl"*) continue ;; esac
+    env_files=$env_files$file$nl
     emit_env_file "$file"
     # Print the file's backup, if requested. Its settings are not in effect, so it is read with the kind `unit` and is
     # not parsed.

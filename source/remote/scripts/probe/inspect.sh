@@ -119,6 +119,8 @@ inspect() {
   emit_hooks
   if wants ready; then emit_ready; fi
   emit_unit_files
+  emit_backups
+  emit_wrong_labels
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi
   if wants ssh; then emit_ssh_connection; fi

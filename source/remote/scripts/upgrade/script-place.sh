@@ -12,6 +12,7 @@ file=$1 sha256=$2 address=$3 kept=$4
 . ./lib/upgrade.sh
 . ./lib/time-limit.sh
 . ./lib/download.sh
+. ./lib/label.sh
 
 # `${why##*: }` is the end of an error message, such as "Permission denied".
 why=$(umask 022; mkdir -p -- "$(dirname -- "$file")" 2>&1) || refuse 78 script-unwritten "${why##*: }"
@@ -38,5 +39,5 @@ sh -n "$draft" 2>/dev/null || refuse 78 script-invalid
 if [ -n "$kept" ] && [ -e "$file" ] && [ ! -e "$kept" ]; then
   why=$(ln -- "$file" "$kept" 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi
-chmod 755 "$draft" && mv -f -- "$draft" "$file" || exit 78
+chmod 755 "$draft" && keep_label "$file" "$draft" && mv -f -- "$draft" "$file" || exit 78
 flush "$file" || :

@@ -9,6 +9,7 @@
 next=$1 kept=$2 sha256=$3
 
 . ./lib/upgrade.sh
+. ./lib/label.sh
 
 # The wanted script must be installed already (as $weave), or be ready as $next.
 has_sha256 "$weave" "$sha256" || has_sha256 "$next" "$sha256" || refuse 78 script-gone "$next"
@@ -19,4 +20,4 @@ gated docker rm "$container" >/dev/null 2>&1
 # Stop here if it is installed already.
 ! has_sha256 "$weave" "$sha256" || exit 0
 # A link and a rename need no room, and there is a whole script at every moment.
-rm -f -- "$kept" && ln -- "$weave" "$kept" && mv -f -- "$next" "$weave"
+keep_label "$weave" "$next" && rm -f -- "$kept" && ln -- "$weave" "$kept" && mv -f -- "$next" "$weave"

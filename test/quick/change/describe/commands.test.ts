@@ -2,11 +2,7 @@ import { expect, it } from 'vitest';
 import { Secret } from '../../../../source/base/text/secret.ts';
 import { argumentNames, commandSections } from '../../../../source/change/describe/commands.ts';
 import { commandLine, sudoModeFor } from '../../../../source/remote/command.ts';
-import {
-  retireEnvironmentFile,
-  writeEnvironmentFile,
-  writeUnit,
-} from '../../../../source/remote/edit-file.ts';
+import { writeEnvironmentFile, writeUnit } from '../../../../source/remote/edit-file.ts';
 import { fence } from '../../../../source/remote/lock/fence.ts';
 import { quote } from '../../../../source/remote/quote.ts';
 import { removeTombstones, thenRemoveTombstones, weaveRmpeer } from '../../../../source/remote/tombstones.ts';
@@ -47,7 +43,10 @@ const [h1, name] = [peer('h1'), 'aa:bb:cc:dd:ee:ff'];
 it.each([
   ['file id mode', writeEnvironmentFile(h1, 'missing', 'r', new Secret(''))],
   ['unit id mode', writeUnit(h1, 'missing', 'r', new Secret(''))],
-  ['file id state -', thenRemoveTombstones(retireEnvironmentFile(h1, 'missing', 'r'), h1, [name])],
+  [
+    'file id mode state -',
+    thenRemoveTombstones(writeEnvironmentFile(h1, 'missing', 'r', new Secret('')), h1, [name]),
+  ],
   ['weave control settings_file unit - -', weaveWipe(h1)],
   ['weave control settings_file unit state name run on', weaveRmpeer(h1, { name, run: 'r' })],
   ['state - -', removeTombstones(h1, [name, name])],

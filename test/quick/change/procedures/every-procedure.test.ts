@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { type ChangeKind, changeKinds, procedures } from '../../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../../source/change/steps/reads.ts';
-import { commandOf, type Step, stepHosts, stepUndo } from '../../../../source/change/steps/step.ts';
+import {
+  commandOf,
+  type Step,
+  stepCommands,
+  stepHosts,
+  stepUndo,
+} from '../../../../source/change/steps/step.ts';
 import { host } from '../../../support/cluster/world.ts';
 import { plainLines } from '../../../support/plans/messages.ts';
 import { changeOf, five, worldAt } from '../../../support/plans/steps.ts';
@@ -15,8 +21,8 @@ const resultsOfSteps = ['nothing-left', 'old-data-gone', 'unit-runs', 'joined'];
 const onlyFenced = [
   /^\S+ (?:launch|prime|connect|forget|disable|mark|unmark|rmpeer)$/,
   /^bootstrap\S* start$/,
-  /^(?:remove|replace)-peer (?:reset|retire-file)$/,
-  /^(?:wipe-peer retire-file|align enable|adopt take-over)$/,
+  /^(?:remove|replace)-peer reset$/,
+  /^(?:align enable|adopt take-over)$/,
 ];
 const isOnlyFenced = (kind: ChangeKind, step: Step): boolean =>
   commandOf(step)?.file !== undefined ||
@@ -59,6 +65,18 @@ describe.each([...all, ['wipe-peer', 'h6'] as const])('%s %s', (kind, target) =>
       for (const one of hostsToRead(step)) expect(procedure.readHost(one, { at }).effect).toBe('reads');
     }
     expect(() => procedure.readHost('10.9.9.9')).toThrow(RangeError);
+  });
+
+  it('judges the files that it leaves, if it edits any', () => {
+    const context = worldAt('01-launched-idle')();
+    const edits = steps.filter(
+      (step) =>
+        commandOf(step)?.file ||
+        stepCommands(step, context).some(({ command }) => /^write-/.test(command.name)),
+    );
+    const isJudged = steps[0]?.preconditions.some(({ id }) => id === 'result-starts');
+    const unjudged = edits.filter((step) => !(isJudged && commandOf(step)?.file && commandOf(step)?.predict));
+    expect(unjudged.map(({ id }) => id)).toEqual([]);
   });
 
   it('waits for the lock on each host that gets a command', () => {

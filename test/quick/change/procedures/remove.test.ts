@@ -223,10 +223,10 @@ describe('after its reset', () => {
     expect(removalState.read(noted).endpoints).toContain(`${host('h9')}:6790`);
   });
 
-  it('its file is renamed', () => {
+  it('its file is deleted', () => {
     const file = (given: Parameters<typeof spareOf>[1]) =>
       missing(remove, 'retire-file', reset({ hosts: { h3: spareOf('h3', given) } }));
-    expect([file({}), file({ file: fileOf(['A=1']) })]).toEqual(['', 'block file-retired']);
+    expect([file({}), file({ file: fileOf([peersLine(...six)]) })]).toEqual(['', 'block file-retired']);
     expect(file({ file: { ...noFile, state: 'unreadable' } })).toBe('unknown file-retired');
   });
 });

@@ -65,7 +65,7 @@ describe('replacing a running peer', () => {
 
   it('touches the old peer only after the new one has joined', () => {
     expect(order(replace)).toBe(
-      'preflight traffic write-file unit launch prime disable reset list forget connect retire-file summary',
+      'preflight traffic write-file unit launch prime disable reset list forget connect retire-lines-1 retire-lines-2 retire-file summary',
     );
   });
 

@@ -164,17 +164,16 @@ describe('the file of a host', () => {
   const id = `file:${host('h3')}`;
   const right = sets('# mine', 'WEAVE_PASSWORD="hunter2"', 'WEAVE_MTU=1400');
 
-  it('becomes that of the source, byte by byte, and what is shown is what is written', () => {
-    const own = fileOf([peersLine('h1', 'h2'), '# old hunter1', 'WEAVE_MTU=1300', 'WEAVE_PASSWORD=hunter1']);
+  it('becomes that of the source if it has only variables of weave, and what is shown is what is written', () => {
+    const own = fileOf([peersLine('h1', 'h2'), 'WEAVE_MTU=1300', 'WEAVE_PASSWORD=hunter1']);
     const given = world({ h1: right, h3: { file: own } });
     const step = stepOf(sync, id, given.saved);
     expect(stepDiff(step, given)?.lines).toEqual([
       `- ${peersLine('h1', 'h2')}`,
-      '- # (hidden)',
       '- WEAVE_MTU=1300',
       '- WEAVE_PASSWORD="(hidden)"',
       `+ ${peersLine(...five)}`,
-      '+ # (hidden, another)',
+      '+ # (hidden)',
       '+ WEAVE_PASSWORD="(hidden, another)"',
       '+ WEAVE_MTU=1400',
     ]);
@@ -182,6 +181,11 @@ describe('the file of a host', () => {
     expect(stepCommand(step, given)).toMatchObject({ args: ['/etc/sysconfig/weave', 'r1', '600'] });
     expect(stepCommand(step, given)?.input?.reveal()).toBe(`${own.digest}\n${text.length}\n${text}`);
     expect(JSON.stringify([runPreconditions(step, given), given.saved])).not.toContain('hunter');
+  });
+
+  it('names a variable that it loses, although the diff hides its value', () => {
+    const given = world({ h3: sets('WEAVE_MTU=1400', 'WEAVE_FLAVOUR=mint') });
+    expect(stepDiff(stepOf(sync, id, given.saved), given)?.lines).toEqual(['- WEAVE_FLAVOUR=(hidden)']);
   });
 
   it('gets mode 600 if every user could read its new password, and the diff says so', () => {
@@ -195,7 +199,7 @@ describe('the file of a host', () => {
     expect(plainLines(stepUndo(stepOf(sync, id), world()).text)).toEqual([
       `On ${host('h3')}, as root:`,
       '  cd /etc/sysconfig',
-      '  cp -p weave.weave-console-r1 weave',
+      '  cp weave.weave-console-r1 weave',
     ]);
   });
 
@@ -205,10 +209,11 @@ describe('the file of a host', () => {
     ['the copy puts a password into a world-readable file', 'warn hidden', { h1: right }],
     ['the source sets its own peer name in PEERS', '', { h1: file(`PEERS="--name=aa ${ids.join(' ')}"`) }],
     [
-      'the target sets its own nickname in another variable',
+      'the target sets its own nickname in a variable that the copy would delete',
       'block stays-itself',
-      { h3: sets('OPTS="--nickname web"') },
+      { h3: sets('WEAVE_OPTS="--nickname web"') },
     ],
+    ['the target has its own name in a variable that stays', '', { h3: sets('OPTS="--nickname web"') }],
   ])('%s', (_, expected, given) => {
     expect(issues(sync, id, world(given))).toBe(expected);
   });

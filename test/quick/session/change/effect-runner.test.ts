@@ -106,6 +106,7 @@ const open = ({
     changing: {
       lock,
       read: () => expect.unreachable(),
+      hosts: [],
       shellOf: unexpected,
       testTraffic: async ({ hosts = [] } = {}) => trafficTestOf(hosts),
       entries: [],

@@ -1,0 +1,152 @@
+import { chmodSync, globSync, readFileSync, statSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { render } from '../../../source/base/text/render.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { guide, PASSWORD, parts } from '../../support/setups/generate.ts';
+import { type Change, h1, h2, h3, h4, siteWith } from '../../support/setups/site.ts';
+
+const [UNIT, FILE, SHARED] = [
+  '/etc/systemd/system/weave.service',
+  '/etc/sysconfig/weave',
+  '/etc/environment',
+];
+const add: Change = { kind: 'add-peer', target: h4 };
+const remove: Change = { kind: 'remove-peer', target: h3 };
+const sync: Change = { kind: 'align', target: h1 };
+const adopt: Change = { kind: 'adopt', target: null };
+
+const flat = ({ text }: { text: string }) => text.replace(/\s+/g, ' ');
+
+/** Returns the files of a host that have the password, each with its mode. */
+const withPassword = ({ files }: Machine): readonly string[] =>
+  globSync(['etc/**/*', 'etc/**/.*'], { cwd: files.root })
+    .filter((path) => statSync(files.path(path), { throwIfNoEntry: false })?.isFile())
+    .filter((path) => readFileSync(files.path(path), 'utf8').includes(PASSWORD))
+    .map((path) => `${(statSync(files.path(path)).mode & 0o777).toString(8)} /${path}`)
+    .sort();
+
+describe('the password', () => {
+  it.each(parts.password.filter((place) => place !== 'none' && place !== 'empty'))(
+    'is nowhere on a removed host, which can be added again: %s',
+    async (password) => {
+      const { attempt, machine } = await siteWith({ ...guide, password });
+      for (const path of [FILE, UNIT])
+        machine(h3).files.write(`${path}.weave-console-old`, `# ${PASSWORD}\n`);
+      const removal = await attempt(remove);
+      expect(removal.isRefused, removal.text).toBe(false);
+      expect(removal.text).not.toContain(PASSWORD);
+      expect(withPassword(machine(h3))).toEqual([]);
+      const again = await attempt({ ...add, target: h3 });
+      expect(again.isRefused, again.text).toBe(false);
+    },
+  );
+
+  it('is noted where other accounts can read it, and the next change closes the backups', async () => {
+    const { attempt, findings, machine } = await siteWith({ ...guide, password: 'file' });
+    const { files } = machine(h1);
+    const notes = async () => (await findings()).map(({ id, remedy }) => `${id} ${render(remedy)}`);
+    expect(await notes()).toEqual([]);
+    files.write(`${FILE}.weave-console-old`, files.read(FILE) ?? '', 0o644);
+    chmodSync(files.path(FILE), 0o644);
+    expect(await notes()).toEqual([
+      expect.stringMatching(
+        /^password-readable .*chmod 600 \S+weave\b.*chmod 600 \S+weave\.weave-console-old/s,
+      ),
+    ]);
+    await attempt(remove);
+    expect(withPassword(machine(h1)).map((line) => line.replace(/console-.*/, ''))).toEqual([
+      `600 ${FILE}.weave-`,
+      `600 ${FILE}.weave-`,
+      `644 ${FILE}`,
+    ]);
+    chmodSync(files.path(FILE), 0o600);
+    expect(await notes()).toEqual([]);
+  });
+
+  it('is noted in a unit, whatever its mode', async () => {
+    const { findings } = await siteWith({ ...guide, password: 'drop-in' });
+    expect(await findings()).toMatchObject([{ id: 'password-readable', severity: 'info' }]);
+  });
+});
+
+describe('a file that belongs to the whole host', () => {
+  const sharedSite = (lines: (n: number) => string) =>
+    siteWith(guide, (files, n) => ({
+      ...files,
+      [UNIT]: files[UNIT]?.replace('EnvironmentFile=', `EnvironmentFile=${SHARED}\n$&`) ?? '',
+      [SHARED]: lines(n),
+    }));
+
+  it('gets only the variables of weave from add and sync, and keeps its own lines', async () => {
+    const { attempt, findings, machine } = await sharedSite(
+      (n) => `LANG=de_DE.${n}\nWEAVE_MTU=1300\nEDITOR=ed\n`,
+    );
+    expect(await findings()).toEqual([]);
+    machine(h4).files.write(SHARED, '# ours\nJAVA_HOME=/opt/jdk');
+    expect(await attempt(add)).toMatchObject({ isRefused: false });
+    expect(machine(h4).files.read(SHARED)).toBe('# ours\nJAVA_HOME=/opt/jdk\nWEAVE_MTU=1300\n');
+    machine(h2).files.write(SHARED, 'WEAVE_MTU=1200\nTZ=UTC\nWEAVE_DEBUG=1\n');
+    expect(flat(await attempt(sync))).toContain('- WEAVE_DEBUG=1');
+    expect(machine(h2).files.read(SHARED)).toBe('WEAVE_MTU=1300\nTZ=UTC\n');
+    expect(machine(h3).files.read(SHARED)).toBe('LANG=de_DE.3\nWEAVE_MTU=1300\nEDITOR=ed\n');
+    expect(await findings()).toEqual([]);
+  });
+
+  it('is created if the unit needs it, although it has nothing for weave', async () => {
+    const { attempt, machine } = await sharedSite(() => 'LANG=C\n');
+    expect(await attempt(add)).toMatchObject({ isRefused: false });
+    expect(machine(h4).files.read(SHARED)).toBe('# The unit of weave reads this file.\n');
+  });
+
+  it('loses only PEERS and the password when its host is removed', async () => {
+    const own = '# ours\nDB_PASSWORD=theirs\nDOCKER_API_VERSION=1.24\n';
+    const { attempt, machine } = await siteWith({ ...guide, password: 'file' }, (files) => ({
+      [UNIT]: files[UNIT]?.replace(FILE, SHARED) ?? '',
+      [SHARED]: `${own}${files[FILE]}`,
+    }));
+    expect(flat(await attempt(remove))).toContain('- WEAVE_PASSWORD="(hidden)"');
+    expect(machine(h3).files.read(SHARED)).toBe(`${own}WEAVE_NO_FASTDP=1\n`);
+    expect(withPassword(machine(h3))).toEqual([]);
+  });
+});
+
+describe('the result of a change', () => {
+  it('blocks an adoption that would put a list of peers beside --resume', async () => {
+    const { plan, machine } = await siteWith(guide);
+    for (const { files } of [h1, h2, h3].map(machine)) {
+      files.write(UNIT, files.read(UNIT)?.replace('$PEERS', '--resume') ?? '');
+      files.write(FILE, files.read(FILE)?.replace(/^PEERS.*/m, '') ?? '');
+    }
+    const planned = await plan(adopt);
+    expect(planned.isRefused).toBe(true);
+    expect(flat(planned)).toContain(
+      "After this change, weave can't start on h1 h2 h3: --resume doesn't work",
+    );
+  });
+
+  it('takes an entry of PEERS that is no address for no host, and adopt repairs it', async () => {
+    const { attempt, findings, machine } = await siteWith(guide);
+    const right = machine(h2).files.read(FILE) ?? '';
+    for (const { files } of [h1, h2, h3].map(machine)) files.write(FILE, right.replace(`${h1} `, h1));
+    expect(await findings()).toMatchObject([{ id: 'start-will-fail', peers: [h1, h2, h3] }]);
+    expect(await attempt(adopt)).toMatchObject({ isRefused: false });
+    expect(machine(h2).files.read(FILE)).toBe(right);
+    expect(await findings()).toEqual([]);
+  });
+
+  it.each([
+    ['bin_t', '1', false],
+    ['user_tmp_t', '0', false],
+    ['user_tmp_t', '1', true],
+    ['admin_home_t', '1', true],
+  ])('judges a script with the label %s where enforce is %s', async (type, enforce, isRefused) => {
+    const { plan, machine } = await siteWith(guide);
+    const { files } = machine(h4);
+    files.write('sys/fs/selinux/enforce', enforce);
+    const stat = `case "$*" in *%C*/weave) echo system_u:object_r:${type}:s0 ;; *) exec /usr/bin/stat "$@" ;; esac`;
+    files.remove('bin/stat');
+    files.write('bin/stat', `#!/bin/sh\n${stat}\n`, 0o755);
+    const planned = await plan(add);
+    expect([planned.isRefused, flat(planned).includes('restorecon -v')]).toEqual([isRefused, isRefused]);
+  });
+});
