@@ -67,7 +67,7 @@ export const peerFiles: readonly Definition[] = [
   ],
   [
     'FILE.weave-console-ID',
-    'The backup of a file that a change replaced. Its name begins with `.old.` if systemd would read it otherwise. It may contain the weave password.',
+    'The backup of a file that a change replaced. Its name begins with `.old.` if systemd would read it otherwise. Only root can read it.',
   ],
 ];
 

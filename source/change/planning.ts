@@ -96,7 +96,7 @@ function unsupportedPlatformReason(view: ClusterView): Message | null {
   return describeUnsupportedPlatform(first.platform, listHosts(unsupported));
 }
 
-/** Returns a reason if the change needs a peer and the target is none, or if it would remove the last peer. */
+/** Returns a reason if the change needs a peer and the target is none, or if the only peer can't be removed in this way. */
 function membershipReason(
   kind: ChangeKind,
   target: HostAddress,
@@ -118,7 +118,8 @@ function membershipReason(
   if (effect !== 'removes' || !isMember || view.peers.length > 1) return null;
   if (view.peers[0]?.host.lastReading === null && view.reports.length === 0)
     return `${name} doesn't answer, and no other peer is known here. Name a peer that is up: --peers HOST.`;
-  return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
+  if (procedures[kind].command === 'remove') return null;
+  return msg`${name} is the last peer, so no other can take over its addresses. To end the cluster: ${consoleCommand('remove', hostRef(target))}`;
 }
 
 /** Returns why a change that takes a target can't apply to this one and these new hosts, or null if it can. */

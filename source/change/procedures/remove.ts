@@ -1,6 +1,7 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
+import { weaveFullyRemoved } from '../checks/hosts.ts';
 import {
   allPeerListsEditable,
   peerListsComplete,
@@ -8,19 +9,42 @@ import {
 } from '../checks/membership/peer-lists.ts';
 import { warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { savePeerListWithout } from '../checks/membership/removal-lists.ts';
+import { unitDisabled } from '../checks/service/service.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { retireFilesSteps } from '../steps/retire.ts';
-import { hostAddresses, preCheck } from '../steps/step.ts';
+import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
+
+/** Builds the steps that remove the last peer. No other can verify the result, so the host itself must show it. */
+function lastPeerChecklist(plan: TargetedInput): Checklist {
+  const id = plan.target.address;
+  const leave = leaveCluster(plan.target, []);
+  return {
+    title: msg`Remove ${hostRef(id)}, the last peer`,
+    about: ['This ends the cluster.'],
+    afterwards: () => 'The cluster is retired. Take it out of your config and your monitoring.',
+    steps: (saved) => [
+      preCheck({
+        why: msg`No other peer may depend on ${hostRef(id)}.`,
+        preconditions: [...leave.handoverChecks, ...leave.hostChecks],
+        saveState: leave.saveState,
+      }),
+      leave.turn(saved),
+      ...retireFilesSteps(plan),
+      finalCheck({ preconditions: [weaveFullyRemoved(id), unitDisabled(id)] }),
+    ],
+  };
+}
 
 /**
  * Builds the steps of `remove`: disable and reset weave on the host, forget it on the other peers, and retire
  * its file.
  */
 const buildChecklist = (plan: TargetedInput): Checklist => {
+  if (plan.others.length === 0) return lastPeerChecklist(plan);
   const id = plan.target.address;
   const others = hostAddresses(plan.others);
   const leave = leaveCluster(plan.target, others);

@@ -1,3 +1,4 @@
+import { listNames } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { findStarters } from '../../host/applications/starters.ts';
@@ -6,15 +7,22 @@ import { isReset } from '../../host/peer-state.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
 import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
-import { type Check, type CheckContext, passesIf, readsOn, readsOnlyFiles } from '../checks/check.ts';
+import {
+  type Check,
+  type CheckContext,
+  mandatoryCheck,
+  passesIf,
+  readsOn,
+  readsOnlyFiles,
+} from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
-import { allPeersAnswer, noPendingAllocations, notLastPeer } from '../checks/membership/peers.ts';
+import { allPeersAnswer, noPendingAllocations } from '../checks/membership/peers.ts';
 import { attachedContainers, warnOfContainersAtReset } from '../checks/network/containers.ts';
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/network/links.ts';
 import { describeMove } from '../checks/network/relocation.ts';
-import { answeringPeerReports } from '../checks/reports.ts';
+import { answeringPeerReports, peerLabel } from '../checks/reports.ts';
 import { applicationsOn } from '../checks/running.ts';
 import { unitDisabled, warnIfNoUnit } from '../checks/service/service.ts';
 import { willReset } from '../checks/service/start.ts';
@@ -22,6 +30,7 @@ import { changeState, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { captureDependence, withOrphanedNamesCheck } from './aftermath.ts';
 import { captureConnectTargets } from './peer-lists.ts';
+import { warnOfForeignPassword } from './retire.ts';
 import { finalCheck, step, waitUpTo } from './step.ts';
 import type { Turn } from './turn.ts';
 import { cannotUndo } from './undo.ts';
@@ -51,7 +60,7 @@ const isHandoverFinal = (context: CheckContext, id: HostAddress, others: readonl
   if (reports.length < others.length) return false;
   const names = new Set(reports.map(({ name }) => name));
   const seesUnaskedPeer = reports.some(({ peers }) => peers.some(({ name }) => !names.has(name)));
-  return !seesUnaskedPeer && sameRing(others).run(context).level === 'pass';
+  return others.length === 0 || (!seesUnaskedPeer && sameRing(others).run(context).level === 'pass');
 };
 
 function runningStarters(context: CheckContext, id: HostAddress): readonly string[] {
@@ -60,17 +69,38 @@ function runningStarters(context: CheckContext, id: HostAddress): readonly strin
   return starters.flatMap(({ name, when }) => (when === 'boot' ? [] : name)).slice(0, MAX_SAVED_NAMES);
 }
 
-/** Returns the parts of a change in which a running peer hands its addresses over to the peers `others`, and leaves. */
+/** Checks that weave on the last peer knows of no other. One that no PEERS names would be left with a dead network. */
+const isAlone = (id: HostAddress): Check =>
+  mandatoryCheck('alone', msg`${hostRef(id)} is linked with no other peer`, (context) => {
+    const { report } = lookUpHost(context, id);
+    const linked = report?.peers.filter(({ name }) => name !== report.name).map(peerLabel) ?? [];
+    if (linked.length === 0) return null;
+    return msg`${hostRef(id)} is the last peer in PEERS, but is linked with ${listNames(linked)}. Run weave reset there first.`;
+  });
+
+/**
+ * Returns the parts of a change in which a running peer hands its addresses over to the peers `others`, and leaves.
+ * Without others, the cluster ends.
+ */
 export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) => {
   const id = peer.address;
   const all = [...others, id];
-  const handoverChecks = [notLastPeer(id, others), runsForHandover(id), canHandOverAddresses(id, others)];
-  const finalChecks = [addressesHandedOver(id, others), goneFromMesh(id, others)];
+  const isLast = others.length === 0;
+  const handoverChecks = [runsForHandover(id), isLast ? isAlone(id) : canHandOverAddresses(id, others)];
+  const finalChecks = isLast ? [] : [addressesHandedOver(id, others), goneFromMesh(id, others)];
+  const result = isLast ? 'The cluster ends with it.' : 'Its addresses go to another peer.';
+  const othersAreReady = [
+    // Weave may choose a peer that has just died as the heir of the addresses.
+    allPeersAnswer(others),
+    noPartition(all),
+    sameRing(all),
+    noPendingAllocations(all),
+  ];
   const group = {
     id: 'leave',
     title: () => msg`Disable and reset weave on ${hostRef(id)}`,
     label: () => msg`reset ${hostRef(id)}`,
-    why: 'Its addresses go to another peer. The unit is disabled first, or a reboot would bring it back as a cluster of its own.',
+    why: `${result} The unit is disabled first, or a reboot would bring it back as a cluster of its own.`,
   };
   const unlessReset = (check: Check) => passesIf((context) => isReset(lookUpHost(context, id)), check);
   // Steps with the same group and the same word to type are confirmed together.
@@ -86,6 +116,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     /** The checks that weave can be reset on its host. */
     hostChecks: [
       ...canRunAsRoot(id),
+      warnOfForeignPassword(id),
       ...[...willReset(id), warnIfNoUnit(id), warnOfContainersAtReset(id)].map(unlessReset),
     ],
     /** Returns the saved state about the peer, which can't be read after its reset. */
@@ -117,16 +148,12 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         id: 'reset',
         title: msg`Reset weave on ${hostRef(id)}`,
         label: msg`reset ${hostRef(id)}`,
-        why: 'Its addresses go to another peer.',
+        why: result,
         on: id,
-        result: { what: msg`the addresses of ${hostRef(id)}`, on: others },
+        ...(!isLast && { result: { what: msg`the addresses of ${hostRef(id)}`, on: others } }),
         preconditions: [
           ...handoverChecks,
-          // Weave may choose a peer that has just died as the heir of the addresses.
-          allPeersAnswer(others),
-          noPartition(all),
-          sameRing(all),
-          noPendingAllocations(all),
+          ...(isLast ? [] : othersAreReady),
           unitDisabled(id),
           warnIfNoUnit(id),
           readsOnlyFiles(allPeerListsEditable(others)),
@@ -139,7 +166,9 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
           whenFinal: { isFinal: (context) => isHandoverFinal(context, id, others), stableFor: 5_000 },
         }),
         ...asOneQuestion(saved),
-        undo: cannotUndo('To have the peer back, add it again.'),
+        undo: cannotUndo(
+          isLast ? 'A new cluster has new addresses.' : 'To have the peer back, add it again.',
+        ),
       }),
     }),
     /** Returns the final check, with these conditions. */

@@ -1,18 +1,28 @@
-import { hostRef, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { REDACTED } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import { redactEnvironmentFile } from '../../host/files/redaction.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import type { FileState, HostFacts } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { withEnvironmentFile } from '../../host/predicted-facts.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
 import { isOnlyWeaves, retiredEnvironmentText, retiredUnitText } from '../../host/startup/retired-files.ts';
-import { passedVariables } from '../../host/startup/startup.ts';
+import { nextPassword } from '../../host/startup/settings-edit.ts';
+import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
 import { fileUnchangedCodes, retireEnvironmentFile } from '../../remote/edit-file.ts';
-import { type Check, type CheckContext, predictable, readsOnlyFiles } from '../checks/check.ts';
+import {
+  type Check,
+  type CheckContext,
+  checkOn,
+  onlyInPlan,
+  predictable,
+  readsOnlyFiles,
+} from '../checks/check.ts';
 import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
-import { inconclusive } from '../checks/result.ts';
+import { inconclusive, warn } from '../checks/result.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { type CommandAction, commandAction } from './action.ts';
 import { environmentFileEdit } from './files.ts';
@@ -100,6 +110,21 @@ function deletion({ target }: TargetedInput): CommandAction {
       isDeleted(facts, facts.file) ? withEnvironmentFile(facts, facts.file.name, null) : facts,
   });
 }
+
+/** Warns if a peer encrypts with a password that neither its unit nor its environment files have, as from a script. */
+export const warnOfForeignPassword = (id: HostAddress): Check =>
+  onlyInPlan({
+    isQuiet: true,
+    ...checkOn([id], 'password-found', msg`The password on ${hostRef(id)} can be deleted`, (context) => {
+      const { facts, report } = lookUpHost(context, id);
+      if (!facts || !report?.encryption || analyzeStartup(facts).list.kind === 'no-unit') return null;
+      const password = nextPassword(facts);
+      if (password && password !== REDACTED && !/^(?:\$\(|`)/.test(password)) return null;
+      return warn(
+        msg`${hostRef(id)} gets its password from a place that this change leaves alone. Delete it there afterwards, or change it: ${consoleCommand('password')}.`,
+      );
+    }),
+  });
 
 /** Returns the steps after which a removed host can't rejoin by a manual start, and has no copy of the password. */
 export function retireFilesSteps(plan: TargetedInput): readonly Step[] {

@@ -144,7 +144,7 @@ export const installUnitStep = (runId: string, host: HostConfig, overrides: Part
     id: `unit:${id}`,
     title: msg`Install ${unitName(host.unit)} on ${hostRef(id)}`,
     label: 'install unit',
-    why: host.siteUnit === null ? 'The standard unit.' : `The unit of ${host.siteUnit.path}.`,
+    why: 'systemd starts weave by this unit, also at boot. Nothing starts yet.',
     on: id,
     action,
     undo,

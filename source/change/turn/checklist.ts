@@ -27,7 +27,8 @@ function finalCheckOf(declared: Step, scope: Scope): Step {
   const { turns, saved, traffic, site } = scope;
   let step = withRestoreReads(declared, scope);
   step = alsoReading(step, readsOn(plannedHosts(saved, 'after-start')));
-  step = withFinalTest(step, traffic, wipedHosts(turns));
+  // After the removal of the last peer, there is no traffic to test.
+  if (traffic.after.length > 0) step = withFinalTest(step, traffic, wipedHosts(turns));
   const lastRestart = turns.findLast(isRestart);
   return lastRestart ? withReadyHookAfter(withWaitForApplications(step, site), lastRestart, scope) : step;
 }

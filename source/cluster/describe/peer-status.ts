@@ -207,6 +207,7 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   const { ipam } = view.quorum;
   const mesh = shownMajority(view);
   const up = view.reports.length;
+  if (view.peers.length === 0) return { tone: 'plain', text: 'no cluster: no peer is left', short: '' };
   if (isFresh(view.peers.map(({ host }) => host)))
     return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
   if (ipam.phase === 'awaiting-consensus')

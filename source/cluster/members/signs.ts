@@ -95,6 +95,8 @@ export function readSigns(view: ClusterView, host: HostState, seen: Host = curre
   const isVerified = change?.isPeer !== undefined;
   return {
     ...signsOnRecord(roster.decisions.byHost.get(id)),
+    // The hosts of a retired cluster count as members of the next one, although no PEERS names them.
+    ...(view.isFresh && { isListedAgain: false }),
     isWatched: true,
     isElsewhere: view.elsewhere.has(id),
     isBeingAdded: isAdded && !isVerified,

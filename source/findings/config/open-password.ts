@@ -1,6 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts, listNames } from '../../base/text/formatting.ts';
-import { consoleCommand, msg, shellRef } from '../../base/text/message.ts';
+import { msg, shellRef } from '../../base/text/message.ts';
 import { displayPath, formatLocation } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
@@ -23,7 +23,7 @@ function openFiles(facts: HostFacts | null): readonly string[] {
   return [...open.filter((path) => path === live), ...openBackups].map(displayPath);
 }
 
-const CHANGE_IT = msg`If somebody may have read it, change it: ${consoleCommand('password')}.`;
+const CHANGE_IT = 'If somebody may have read it, change the password, too.';
 
 /** Notes the peers on which accounts other than root can read the password: in a file, or by asking systemd. */
 export function reportOpenPasswords({ peers }: FindingContext) {

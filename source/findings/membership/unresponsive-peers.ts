@@ -78,7 +78,7 @@ export const reportNoCluster = (context: FindingContext) =>
     id: 'not-primed',
     subject: ['no-cluster'],
     title: 'There is no cluster yet',
-    because: 'Weave never ran on any of these hosts.',
+    because: 'None of these hosts has weave data.',
     remedy: 'Create the cluster.',
     suggestedChange: suggestChange(createCluster.kind, null),
   });

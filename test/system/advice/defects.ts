@@ -39,6 +39,7 @@ const defects = {
   'deleted weave script': {
     probe: replacing(/^= script-version .*/m, '! script-version missing /usr/local/bin/weave'),
   },
+  'readable backup': { probe: withField('open-backup /etc/sysconfig/weave.weave-console-old') },
   'owed hook': { probe: withField('debt yes') },
   'closed port': { probe: withField('firewall-drops-link tcp policy') },
   'full /run': { probe: withField('short-of space /run') },

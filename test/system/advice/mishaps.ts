@@ -46,6 +46,10 @@ const foundOtherCluster = async (testbed: Testbed): Promise<void> => {
 
 /** What happens to hosts, to their network and to connections, beyond the demo's scenarios and its menu of faults. */
 export const mishaps: Readonly<Record<string, Mistake>> = {
+  'a backup that others can read': {
+    make: onH2('readable backup'),
+    row: ['password-readable: chmod 600 /etc/sysconfig/weave.weave-console-old'],
+  },
   'a VXLAN link that is down': {
     make: on('h2', defect('VXLAN link down'), ({ host, world }) =>
       Object.assign(host, { vxlanBlockedAt: world.now }),

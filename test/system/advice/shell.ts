@@ -27,6 +27,7 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
     /^ip link set vxlan-6784 up$/,
     (machine) => mend('VXLAN link down')(machine) && Object.assign(machine.host, { vxlanBlockedAt: null }),
   ],
+  [/^chmod 600 \S+$/, mend('readable backup')],
   [/^ip link set weave up$/, ({ host }) => Object.assign(host.path, { isBridgeUp: true })],
   [
     /^ip link set (vethw\w+) master weave up$/,

@@ -63,6 +63,17 @@ describe('the password', () => {
     expect(await notes()).toEqual([]);
   });
 
+  it('is a warning of a removal if the unit reads it from a file by itself', async () => {
+    const { plan, machine } = await siteWith({ ...guide, password: 'file' });
+    const { files } = machine(h3);
+    files.write(FILE, files.read(FILE)?.replace(/^WEAVE_PASSWORD.*/m, '') ?? '');
+    const launch = `ExecStartPre=/bin/sh -c 'WEAVE_PASSWORD=$$(cat /etc/key) $1'`;
+    files.write(UNIT, files.read(UNIT)?.replace(/^ExecStartPre=(.*)/m, launch) ?? '');
+    expect(flat(await plan(remove))).toContain(
+      'gets its password from a place that this change leaves alone',
+    );
+  });
+
   it('is noted in a unit, whatever its mode', async () => {
     const { findings } = await siteWith({ ...guide, password: 'drop-in' });
     expect(await findings()).toMatchObject([{ id: 'password-readable', severity: 'info' }]);
@@ -149,4 +160,20 @@ describe('the result of a change', () => {
     const planned = await plan(add);
     expect([planned.isRefused, flat(planned).includes('restorecon -v')]).toEqual([isRefused, isRefused]);
   });
+});
+
+it('a cluster is retired by removing each peer, and can be created again', async () => {
+  const { attempt, findings, machine, site } = await siteWith({ ...guide, password: 'file' });
+  for (const target of [h3, h2, h1]) {
+    const removal = await attempt({ ...remove, target });
+    expect(removal.isRefused, removal.text).toBe(false);
+    expect(removal.text.includes('This ends the cluster.')).toBe(target === h1);
+  }
+  for (const one of [h1, h2, h3].map(machine))
+    expect([one.enabled, one.host.weaver, withPassword(one)]).toEqual([false, null, []]);
+  expect((await findings()).map(({ id }) => id)).toEqual(['not-primed']);
+  const creation = await attempt({ kind: 'bootstrap', target: null });
+  expect(creation.isRefused, creation.text).toBe(false);
+  expect(site.demo.testbed.world.weavers()).toHaveLength(4);
+  expect(await findings()).toEqual([]);
 });

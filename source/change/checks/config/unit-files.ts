@@ -1,19 +1,26 @@
+import { mostCommon } from '../../../base/majority.ts';
 import { clean } from '../../../base/text/clean.ts';
-import { hostRef, msg, shellRef } from '../../../base/text/message.ts';
+import { listUpTo } from '../../../base/text/formatting.ts';
+import { consoleCommand, hostRef, joinMessages, msg } from '../../../base/text/message.ts';
 import { ADMIN_UNIT_DIR, pathOnHost } from '../../../cluster/host-layout.ts';
 import { unitRule } from '../../../cluster/rules/consistency-rules.ts';
 import { matchesFilePattern, parseEnvironmentPaths } from '../../../host/files/environment-paths.ts';
-import type { FileDiff } from '../../../host/files/file-diff.ts';
+import { type FileDiff, fileDiff } from '../../../host/files/file-diff.ts';
 import { redactSettingName } from '../../../host/files/redaction.ts';
 import { displayPath } from '../../../host/files/unit-directives.ts';
 import { redactUnit } from '../../../host/files/unit-redaction.ts';
 import { usedVariables } from '../../../host/files/weave-variables.ts';
 import type { HostFacts, UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
-import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { unitTexts, withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
 import { fatalObstacle, type Obstacle } from '../../../host/startup/obstacle.ts';
-import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
+import {
+  analyzeStartup,
+  launchOption,
+  launchVariable,
+  passedVariables,
+} from '../../../host/startup/startup.ts';
 import { mentions, settingsOfHost } from '../../../host/startup/startup-settings.ts';
 import { hasPlainUnitPaths, needsOfNewUnit, unitName, unitText } from '../../../remote/unit.ts';
 import {
@@ -67,10 +74,36 @@ function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
   return facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
 }
 
-function differentUnitWarning(context: CheckContext, id: HostAddress): CheckIssue {
-  const unit = lookUpHost(context, id).facts?.setup?.unit ?? 'weave';
+/** How many lines a warning quotes of those that a unit has, and of those that it lacks. */
+const MAX_QUOTED = 4;
+
+const directivesOf = (text: string) => redactUnit(text).filter(({ sets }) => sets !== null);
+const wholeUnit = (facts: HostFacts | null): string =>
+  facts
+    ? unitTexts(facts)
+        .map(({ text }) => text)
+        .join('\n')
+    : '';
+
+/** Warns of the directives in which a host's unit differs from those of the `others`, or else from the standard unit. */
+function differentUnitWarning(
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): CheckIssue {
+  const { facts, state } = lookUpHost(context, id);
+  const own = wholeUnit(facts);
+  if (own === '' || state === null) return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
+  const usual = mostCommon(others.map((other) => wholeUnit(lookUpHost(context, other).facts) || null));
+  const { lines } = fileDiff(directivesOf(usual ?? unitText(state.peer)), directivesOf(own));
+  const quoted = (verb: string, sign: string) => {
+    const found = lines.filter((line) => line.startsWith(sign)).map((line) => `“${line.slice(2).trim()}”`);
+    return found.length === 0 ? [] : msg`It ${verb} ${listUpTo(found, MAX_QUOTED)}.`;
+  };
+  if (lines.length === 0) return null;
+  const differences = joinMessages([quoted('has', '+'), quoted('lacks', '-')].flat());
   return warn(
-    msg`The unit file on ${hostRef(id)} differs from the others. Compare them with ${shellRef(`systemctl cat ${unit}`)}.`,
+    msg`${hostRef(id)} keeps its unit, which differs from ${usual ? 'that of the others' : 'the standard unit'}. ${differences}`,
   );
 }
 
@@ -100,7 +133,14 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
     const unitIssue = (id: HostAddress, { load, enabled }: UnitFacts): CheckIssue => {
       if (load === 'not-found') return null;
       if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
-      return willMatchOthers(id) ? null : differentUnitWarning(context, id);
+      if (willMatchOthers(id)) return null;
+      // In a new cluster, the hosts without a unit get the standard one.
+      const getsStandard = members.length === 0 && hostsWithUnit.length < newHosts.length;
+      return differentUnitWarning(
+        context,
+        id,
+        getsStandard ? [] : hostsWithUnit.filter((other) => other !== id),
+      );
     };
     return mergeIssues(newHosts.map((id) => checkUnitFacts(context, id, (unit) => unitIssue(id, unit))));
   });
@@ -287,12 +327,12 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
           withSecretsRevealed(target),
         );
         if (differing.length === 0) return null;
-        // A peer without the fast datapath still links, by weave's slower transport (sleeve), so this only warns.
+        // A peer without the fast datapath still links, by weave's slower transport (sleeve), whose default MTU differs.
         if (differing.every((name) => name === 'WEAVE_NO_FASTDP')) {
-          const advice = 'If that is not meant, correct its files first.';
-          return warn(
-            msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. ${advice}`,
-          );
+          const fact = msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}, so the links of ${hostRef(id)} will use sleeve.`;
+          if (launchVariable(source, 'WEAVE_MTU') ?? launchOption(source, 'mtu'))
+            return warn(msg`${fact} If that is not meant, correct its files first.`);
+          return msg`${fact} They would lose large packets. Correct its files, or give all hosts one MTU first: ${consoleCommand('set', 'WEAVE_MTU=1376')}.`;
         }
         const names = differing
           .map((name) => clean(redactSettingName(name, passedVariables(source)), 80))

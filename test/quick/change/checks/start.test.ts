@@ -424,12 +424,13 @@ it.each([
 });
 
 it.each([
-  ['warns of sleeve, with which it still links', ['WEAVE_NO_FASTDP=1'], 'warn'],
-  ['is blocked by any other setting', ['WEAVE_NO_FASTDP=1', 'WEAVE_MTU=1300'], 'block'],
-  ['passes with the same settings', [], 'pass'],
-])('a new host %s', (_, lines, level) => {
+  ['warns of sleeve, with which it still links', ['WEAVE_MTU=1300'], ['WEAVE_NO_FASTDP=1'], 'warn'],
+  ['is blocked by sleeve without a common MTU', [], ['WEAVE_NO_FASTDP=1'], 'block'],
+  ['is blocked by any other setting', [], ['WEAVE_NO_FASTDP=1', 'WEAVE_MTU=1300'], 'block'],
+  ['passes with the same settings', [], [], 'pass'],
+])('a new host %s', (_, common, lines, level) => {
   const withLines = (...more: string[]) => ({ file: fileOf([peersLine(...five), ...more]) });
-  const context = world({ h1: withLines(), h2: withLines(...lines) });
+  const context = world({ h1: withLines(...common), h2: withLines(...common, ...lines) });
   expect(runChecks([launchesLikeSource('10.77.0.11', '10.77.0.12')], context)).toMatchObject([{ level }]);
 });
 

@@ -23,6 +23,7 @@ import {
   unitFileOf,
   unitOf,
 } from '../../../support/cluster/world.ts';
+import { textOf } from '../../../support/plans/messages.ts';
 import { playChange, procedureFor } from '../../../support/plans/played-change.ts';
 import {
   blindTo,
@@ -169,11 +170,6 @@ describe('before a host is added', () => {
       { hosts: { h3: reaching('h3', 'h6', 'unknown') } },
     ],
     ['the unit is masked on the new host', 'block unit', facts({ unit: unitOf({ load: 'masked' }) })],
-    [
-      'the unit of the new host differs from that of the peers',
-      'warn unit',
-      facts({ unit: unitOf({ digest: 'e'.repeat(64) }) }),
-    ],
     // The peers.
     ['a peer times out', 'warn seen:h5', weave({ h5: 'timeout' })],
     ['a peer has not been polled yet', 'unknown seen:h5', weave({ h5: null })],
@@ -498,4 +494,19 @@ describe('as a real cluster did', () => {
       changed: 'maybe',
     });
   });
+});
+
+it.each([
+  ['Restart=always', 'h6 keeps its unit, which differs from that of the others. It has “Restart=always”.'],
+  ['# A comment.', undefined],
+])('says how the unit of the new host differs if it has the line %s', (line, expected) => {
+  const lines = (unitFileOf().content?.reveal() ?? '').trimEnd().split('\n').toSpliced(-2, 0, line);
+  const given = spare({
+    facts: factsOf('h6', { unit: unitOf({ digest: 'e'.repeat(64) }) }),
+    unitFile: unitFileOf({ lines }),
+  });
+  const warning = runPreconditions(stepOf(add, 'preflight'), adding(given)).find(
+    ({ check, level }) => check === 'unit' && level === 'warn',
+  );
+  expect(warning && textOf(warning.because)?.replace(host('h6'), 'h6')).toBe(expected);
 });

@@ -106,9 +106,9 @@ describe('before a peer is removed', () => {
     expect(advice).toEqual([false, true]);
   });
 
-  it('nobody can remove the last one', () => {
+  it('nobody can remove the last one while it is linked with a peer that no PEERS names', () => {
     for (const step of ['preflight', 'reset'])
-      expect(issues(last, step, removing())).toContain('block not-last !');
+      expect(issues(last, step, removing())).toContain('block alone !');
   });
 
   it('its unit is disabled', () => {

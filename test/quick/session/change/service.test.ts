@@ -156,8 +156,9 @@ it.each([
   },
 );
 
-it('never removes the last peer', () => {
-  expect(impossibleReason('remove-peer', h1, modelOf(hosts(1)))).toContain('is the last peer');
+it('takes the last peer by remove alone', () => {
+  expect(impossibleReason('remove-peer', h1, modelOf(hosts(1)))).toBe(null);
+  expect(impossibleReason('reclaim-peer', h1, modelOf(hosts(1)))).toContain('is the last peer');
 });
 
 it.each([
