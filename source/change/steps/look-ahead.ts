@@ -161,14 +161,13 @@ function simulateBatch(simulation: Simulation, batch: readonly Step[], before: C
   return after;
 }
 
-/** Returns the final facts of the hosts whose files change. One that has got only some of them can't be judged. */
-function editedFacts({ settled, initialContext }: Simulation, steps: readonly Step[], last: CheckContext) {
+/** Returns the final facts of the hosts whose files are edited. One that has got only some of them can't be judged. */
+function editedFacts({ settled }: Simulation, steps: readonly Step[], last: CheckContext) {
   const edits = steps.filter((step) => commandOf(step)?.file && !commandOf(step)?.file?.isRetired);
   const results = new Map<HostAddress, HostFacts>();
   for (const [id, ofHost] of Map.groupBy(edits, ({ on }) => on ?? UNKNOWN_HOST)) {
     const { facts } = lookUpHost(last, id);
-    const isChanged = facts !== lookUpHost(initialContext, id).facts;
-    if (facts && isChanged && ofHost.every((step) => settled.has(step))) results.set(id, facts);
+    if (facts && ofHost.every((step) => settled.has(step))) results.set(id, facts);
   }
   return results;
 }

@@ -1,6 +1,6 @@
 import { messageKey } from '../../base/text/message.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
-import type { HostFacts } from '../../host/host-facts.ts';
+import { type HostFacts, isContainerRunning } from '../../host/host-facts.ts';
 import { withSecretsRevealed } from '../../host/predicted-facts.ts';
 import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
 import { fileObstacle } from '../../host/startup/file-obstacles.ts';
@@ -40,17 +40,25 @@ function certainObstacle(rule: StartRule, facts: HostFacts, context: CheckContex
   return found && !isGap(found) && found.weight === 'fatal' ? found : null;
 }
 
+/** Whether weave was launched by hand or by Docker, so that no unit has shown that it can start weave. */
+function runsOutsideUnit(facts: HostFacts): boolean {
+  const { list, mode } = analyzeStartup(facts);
+  const isInactive = facts.unit.known && facts.unit.value.active === 'inactive';
+  return list.kind === 'no-unit' || (isContainerRunning(facts) && isInactive && mode !== 'ended');
+}
+
 /**
  * Returns the obstacles of a host after the change. One that its unit has now only warns, since the change makes nothing
  * worse, and may be urgent.
  */
 function obstaclesAfter(before: HostFacts, after: HostFacts, context: CheckContext): readonly Obstacle[] {
+  if (after === before && !runsOutsideUnit(before)) return [];
   return START_RULES.flatMap((rule): Obstacle | readonly [] => {
     const found = certainObstacle(rule, after, context);
     if (found === null) return [];
     const old = certainObstacle(rule, withSecretsRevealed(before), context);
     const isOld = old !== null && messageKey(old.because('')) === messageKey(found.because(''));
-    return isOld && analyzeStartup(before).list.kind !== 'no-unit' ? { ...found, weight: 'doubt' } : found;
+    return isOld && !runsOutsideUnit(before) ? { ...found, weight: 'doubt' } : found;
   });
 }
 

@@ -121,7 +121,26 @@ describe('a file that belongs to the whole host', () => {
   });
 });
 
+/** Gives the weave script an SELinux label by a stand-in for stat, since only some file systems take one. */
+function labelScript({ files }: Machine, type: string, enforce = '1'): void {
+  files.write('sys/fs/selinux/enforce', enforce);
+  const stat = `case "$*" in *%C*/weave) echo system_u:object_r:${type}:s0 ;; *) exec /usr/bin/stat "$@" ;; esac`;
+  files.remove('bin/stat');
+  files.write('bin/stat', `#!/bin/sh\n${stat}\n`, 0o755);
+}
+
 describe('the result of a change', () => {
+  it('blocks the hand-over of weave to a unit that may not run the script, although no file changes', async () => {
+    const { plan, machine, site } = await siteWith(guide);
+    const { testbed } = site.demo;
+    const { weaver, id } = machine(h2).host;
+    await testbed.complete(machine(h2).stop());
+    if (weaver) testbed.world.launch(id, weaver.options, weaver.version);
+    await testbed.pass(20_000);
+    labelScript(machine(h2), 'user_home_t');
+    expect(flat(await plan(adopt))).toMatch(/blocked: Weave can't start on [^:]*h2[^:]*: SELinux/);
+  });
+
   it('blocks an adoption that would put a list of peers beside --resume', async () => {
     const { plan, machine } = await siteWith(guide);
     for (const { files } of [h1, h2, h3].map(machine)) {
@@ -152,11 +171,7 @@ describe('the result of a change', () => {
     ['admin_home_t', '1', true],
   ])('judges a script with the label %s where enforce is %s', async (type, enforce, isRefused) => {
     const { plan, machine } = await siteWith(guide);
-    const { files } = machine(h4);
-    files.write('sys/fs/selinux/enforce', enforce);
-    const stat = `case "$*" in *%C*/weave) echo system_u:object_r:${type}:s0 ;; *) exec /usr/bin/stat "$@" ;; esac`;
-    files.remove('bin/stat');
-    files.write('bin/stat', `#!/bin/sh\n${stat}\n`, 0o755);
+    labelScript(machine(h4), type, enforce);
     const planned = await plan(add);
     expect([planned.isRefused, flat(planned).includes('restorecon -v')]).toEqual([isRefused, isRefused]);
   });
@@ -175,5 +190,6 @@ it('a cluster is retired by removing each peer, and can be created again', async
   const creation = await attempt({ kind: 'bootstrap', target: null });
   expect(creation.isRefused, creation.text).toBe(false);
   expect(site.demo.testbed.world.weavers()).toHaveLength(4);
-  expect(await findings()).toEqual([]);
+  // The spare has got the standard unit, and the others have kept theirs.
+  expect(await findings()).toMatchObject([{ id: 'list-drift', peers: [h4] }]);
 });
