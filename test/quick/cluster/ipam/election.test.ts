@@ -87,6 +87,7 @@ const worlds: Readonly<Record<string, readonly HostState[]>> = {
     (index) =>
       index === 4 ? reports(4, { sees: [4], targets: [address(4)], connections: [] }) : stopped(index),
   ),
+  'a peer is linked, and its vote is still out': twoOfFive({ sees: [0, 1, 2] }),
   'a restarted peer counts twice': twoOfFive({ ipam: election(3, 3) }),
   'PEERS is too short': twoOfFive({ targets: five.slice(0, 3), ipam: election(2, 2) }),
   'PEERS is too long': twoOfFive({ targets: [...five, 'h2.example', 'h9'], ipam: election(2, 4) }),
