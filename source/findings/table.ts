@@ -292,7 +292,7 @@ export const findingTable = {
   // A link is older than [the firewalls at both ends](starting.md#a-firewall-that-was-closed-later), which would refuse a new
   // one. Remedy: Run the commands in the finding.
   'ports-closed': { suppressedBy: ['change'] },
-  // Docker's disk or `/run` has no space or no inodes left, or is read-only, or Docker's own firewall rules are gone. Remedy:
+  // Docker's disk or `/run` is full, read-only or has failed, or Docker's own firewall rules are gone. Remedy:
   // Make room, repair the disk, or restart Docker.
   'no-new-containers': { denies: 'docker' },
   // systemd skips a variable in the environment file, or reads a comment as part of its value. Remedy: [Correct the

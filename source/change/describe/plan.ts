@@ -7,9 +7,11 @@ import type { CheckContext } from '../checks/check.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { isLeftOut, remainingWork } from '../engine/absence.ts';
+import { wordToType } from '../engine/confirmed-steps.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import { runPreconditions } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { buildTasks, type Task, taskNumber, tasksToConfirm } from '../engine/tasks.ts';
 import { formatStepHosts, fullTitle, renderForRun, runNames } from '../engine/titles.ts';
 import type { Procedure } from '../procedure.ts';
@@ -100,7 +102,12 @@ export const plannedRun = (procedure: Procedure, context: CheckContext): Run => 
 
 /** Says whether a task can be undone, and which word confirms it. */
 const riskLines = (run: Run, { steps }: Task): readonly Message[] => {
-  const word = steps.find(({ confirmWord }) => confirmWord !== undefined)?.confirmWord;
+  const earlier = allSteps(run).slice(
+    0,
+    allSteps(run).findIndex(({ id }) => id === steps[0]?.id),
+  );
+  const typedWord = earlier.findLast(({ action }) => action.kind === 'human')?.confirmWord;
+  const word = steps.map((step) => wordToType({ typedWord }, step)).find(Boolean);
   const cautions: string[] = [];
   if (isIrreversible(run, steps)) cautions.push("This can't be undone.");
   if (word) cautions.push(`You type ${word} to confirm.`);

@@ -125,5 +125,7 @@ export const withLaterTurns = (
   ]);
 
 /** Returns the word to type for a step, if any. Whoever has just typed it to vouch for a fact doesn't type it again. */
-export const wordToType = ({ typedWord }: Run, { confirmWord, action }: Step): string | undefined =>
-  action.kind !== 'human' && confirmWord === typedWord ? undefined : confirmWord;
+export const wordToType = (
+  { typedWord }: Pick<Run, 'typedWord'>,
+  { confirmWord, action }: Step,
+): string | undefined => (action.kind !== 'human' && confirmWord === typedWord ? undefined : confirmWord);

@@ -140,7 +140,7 @@ sed_works() { sed -n p /dev/null; }
 
 # Prints the version of the weave script. Sets $release.
 emit_script_version() {
-  if version=$($sudo sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$version" ]; then
+  if ! is_special "$weave" && version=$($sudo sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$version" ]; then
     release=$version
     emit script-version "$version"
   elif ! sed_works && path_exists "$weave"; then

@@ -50,5 +50,9 @@ it.each(['env', 'unit', 'drop-in'].flatMap((file) => kinds.map((kind) => [file, 
     ),
 );
 
+it.each(['pipe', 'device'] as const)('ends if the weave script is a %s', (kind) =>
+  expect(read('weave', spoil[kind]).scriptVersion.known).toBe(false),
+);
+
 it('takes a drop-in that is masked', () =>
   expect(configGap(read('drop-in', (path) => spoil.device(path, '/dev/null')))).toBeNull());
