@@ -560,6 +560,11 @@ it.each([
     'If it is meant to be a peer: weave-console sync h5',
   ],
   [
+    'an add that drift blocks advises no sync which would drop its host',
+    'seed 1 peers 5 literal colleague; seen:calm#1+0s remove anna h3; seen:calm#2+0s hand-add-short h3; seen:calm#2+20s hand-remove-halfway h1; seen:calm#2+40s hand-reboot h1',
+    'List h1 on all peers first: weave-console add h1',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

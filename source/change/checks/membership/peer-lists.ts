@@ -10,6 +10,7 @@ import {
 import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { leftoverHosts, undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
+import { hasJoined, listingPeers } from '../../../cluster/members/signs.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
@@ -98,6 +99,21 @@ type ListScope = {
   readonly joining?: readonly HostAddress[];
 };
 
+/** Says how to make the lists agree before an `add`. A sync would decide about an undecided host, and may drop it. */
+function adviseOnDrift(
+  { view }: CheckContext,
+  members: readonly HostAddress[],
+  joining: readonly HostAddress[],
+): Message {
+  const undecided = undecidedPeers(view);
+  const unlisted = members.filter(
+    (id) => !undecided.includes(id) && hasJoined(view, id) && listingPeers(view, id).lacking.length > 0,
+  );
+  return unlisted.length > 0 && joining.some((id) => undecided.includes(id))
+    ? msg`List ${listHosts(unlisted)} on all peers first: ${consoleCommand('add', ...unlisted.map(hostRef))}.`
+    : peerListRule.action;
+}
+
 /** Returns the first issue with the PEERS lists of the members, or null if they are complete. */
 function incompleteListIssue(
   context: CheckContext,
@@ -130,7 +146,7 @@ function incompleteListIssue(
     return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
   }
   if (failedResults(results).length > 0)
-    return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
+    return msg`${joinMessages(describeProblems(peerListRule, results))} ${adviseOnDrift(context, members, joining)}`;
   const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
   if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
 
@@ -278,13 +294,15 @@ export const warnOfOutdatedPeerLists = (): Check =>
     }),
   );
 
-/** Warns that a sync lists hosts on all peers, although somebody may have taken them out on purpose. */
+/** Warns that a sync decides about hosts of which only a person knows whether they are in or out. */
 export const warnOfUndecidedPeers = (): Check =>
   check('undecided', 'Every host in PEERS is meant to be a peer', ({ view }) =>
     mergeIssues(
-      undecidedMembers(view).map((id) =>
+      undecidedPeers(view).map((id) =>
         warn(
-          msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`,
+          undecidedMembers(view).includes(id)
+            ? msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`
+            : msg`This takes ${hostRef(id)} out of PEERS, although it has joined again since its removal. To keep it instead: ${consoleCommand('add', hostRef(id))}.`,
         ),
       ),
     ),

@@ -28,19 +28,6 @@ const peerListWithout = (
 };
 
 /**
- * Returns the members that some PEERS lacks, if a change decides about an undecided host. It can't wait for the sync that
- * lists them, because that would decide about the host, too.
- */
-export const driftBesideDecision = (
-  { view }: CheckContext,
-  members: readonly HostAddress[],
-  decided: readonly HostAddress[],
-): readonly HostAddress[] =>
-  decided.some((id) => undecidedPeers(view).includes(id))
-    ? members.filter((id) => listingPeers(view, id).lacking.length > 0)
-    : [];
-
-/**
  * Returns the hosts in which the lists may differ during the removal of another. No sync can go first: it would lack a
  * majority while an earlier removal is in some PEERS, or would list a host again that is half removed.
  */
@@ -48,9 +35,10 @@ export function toleratedDrift(context: CheckContext, members: readonly HostAddr
   const { view } = context;
   const listed = new Set(members.flatMap((id) => resolvePeerList(context, hostPeerList(context, id) ?? [])));
   const removed = [...listed].filter((id) => stageOf(view, id).stage === 'removed' && isGone(view, id));
+  const partlyListed = members.filter((id) => listingPeers(view, id).lacking.length > 0);
   return [
     ...(lookUpHost(context, leaving).report === null ? removed : []),
-    ...driftBesideDecision(context, members, [leaving]),
+    ...(undecidedPeers(view).includes(leaving) ? partlyListed : []),
   ].filter((id) => id !== leaving);
 }
 
