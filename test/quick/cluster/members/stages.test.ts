@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { warnOfUndecidedPeers } from '../../../../source/change/checks/membership/peer-lists.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import { problemKinds } from '../../../../source/change/history/endings.ts';
 import { planChange, preCheckBlockReason } from '../../../../source/change/planning.ts';
@@ -471,6 +472,13 @@ describe('after work by hand', () => {
     expect(problemsOf(site).filter(([title]) => !title?.includes('Old peer list'))).toEqual(
       expected ? [expected] : [],
     );
+  });
+
+  it('a sync that would drop a removed host which has joined again has no key, and asks', () => {
+    const view = viewOf({ weave: 'linked', changes: [removed], listedOn: 'ad' });
+    expect(collectFindings(view).flatMap(({ fix }) => fix ?? [])).toEqual([]);
+    const { because } = warnOfUndecidedPeers().run({ view, now: 1000, readings: new Map(), saved: {} });
+    expect(renderForView(view, because)).toMatch(/^This takes d out of PEERS.*weave-console add d/);
   });
 
   it('a reset does not stop a removed host that works with the peers', () => {
