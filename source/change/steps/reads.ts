@@ -112,8 +112,11 @@ export const probeOptionsFor = (
   }: { readonly view?: ClusterView; readonly isVerifying?: boolean; readonly isStarted?: boolean },
 ): ProbeOptions => {
   const isPreCheck = at === 0;
+  const batch = commandOf(steps[at])?.batch;
+  // The later steps of a batch are judged on this reading, too.
+  const isInBatch = (index: number) => batch !== undefined && commandOf(steps[index])?.batch === batch;
   const reads = (extraReadsByHost(steps).get(host) ?? []).filter(
-    ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && isUsedEarly),
+    ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && (isUsedEarly || isInBatch(index))),
   );
   // A person may stop Docker at any moment of their work.
   const step = steps[at];
