@@ -21,7 +21,7 @@ import {
 import type { SavedState } from './saved-state.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
-import { withObserverWarning } from './steps/observers.ts';
+import { withObserverCheck } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
 import { startsAfterChange } from './steps/start-after-change.ts';
 import { commandOf, hostAddresses, requireHost, type Step, withRequiredHosts } from './steps/step.ts';
@@ -208,7 +208,7 @@ export const buildProcedure = (
   const completed = completeChecklist(spec, checklist, hosts, testedHosts, subjects, runId);
   // Steps are built on demand. A misplaced one must fail here, and not halfway through a change.
   completed.turns(initialState);
-  const steps = withObserverWarning(completed.steps, leftOutObservers);
+  const steps = withObserverCheck(completed.steps, leftOutObservers);
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {

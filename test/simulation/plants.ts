@@ -58,6 +58,12 @@ export const plants = {
     right: 'describeTrafficFaults(test, context)',
     wrong: '[]',
   },
+  // A warning passes although nobody has accepted its cause.
+  'any-cause-accepted': {
+    file: 'source/change/engine/preconditions.ts',
+    right: 'hasNoNewCause(warning, ...run.acknowledged.values())',
+    wrong: 'true',
+  },
   // A path that failed before the change blocks it, although a person has accepted that.
   'old-fault-blocks': {
     file: 'source/change/checks/network/traffic.ts',

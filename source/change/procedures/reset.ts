@@ -27,7 +27,7 @@ import {
   withStopAllowed,
 } from '../checks/membership/reset.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
-import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
+import { linksComeBack } from '../checks/network/closed-ports.ts';
 import { warnOfContainersAtReset } from '../checks/network/containers.ts';
 import {
   fullMesh,
@@ -81,7 +81,7 @@ function canRejoinChecks(target: HostConfig, { id, others }: ResetTarget) {
     ...joinAfterWipeChecks({ peer: target, others }),
     // The reset may be the repair of a start that has failed.
     ...willStart([id]).filter((check) => check.id !== 'last-start'),
-    warnOfClosedPorts([id], all),
+    linksComeBack([id], all),
     peerNamesUnique(all),
     ...sameNetworkSettings(all),
     checkRule(passwordRule, all),

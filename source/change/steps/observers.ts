@@ -39,4 +39,3 @@ export function withObserverCheck(
       : steps;
   });
 }
-export const withObserverWarning = withObserverCheck; //TMP

@@ -15,7 +15,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { passesIf, readsOnlyFiles } from '../checks/check.ts';
 import { hostPeerList, lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
 import { addressesValid } from '../checks/membership/new-hosts.ts';
-import { fileListsPeers, leavesWithoutList, peerListEditable } from '../checks/membership/peer-lists.ts';
+import { fileListsPeers, needsNoList, peerListEditable } from '../checks/membership/peer-lists.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
 import { hasConnectTarget, peerForgotten } from '../checks/network/links.ts';
@@ -118,9 +118,9 @@ const updatePeerListStep = (
     },
     postconditions: [
       passesIf(
-        (context) => leavesWithoutList(context, on),
+        (context) => needsNoList(context, on),
         fileListsPeers(on, expectedList),
-        msg`${hostRef(on)} is leaving, and needs no PEERS`,
+        msg`${hostRef(on)} is no running member, and needs no PEERS`,
       ),
       ...add.map((id) => hasNoTombstone(on, id)),
     ].map(readsOnlyFiles),

@@ -22,6 +22,7 @@ const searches: Record<
     keyof typeof plants,
     | 'rest-after-fault'
     | 'old-fault-blocks'
+    | 'any-cause-accepted'
     | 'rmpeer-twice'
     | 'dead-end'
     | 'removed-comes-back'
@@ -171,6 +172,15 @@ it('notices the planted fault rest-after-fault', async () => {
     'VIOLATION of confirmed: ',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('notices the planted fault any-cause-accepted', async () => {
+  const { stdout } = await simulate(
+    '--plant=any-cause-accepted',
+    '--schedule',
+    'seed 1 peers 2; 70s restart-all anna',
+  );
+  expect(stdout).toContain('VIOLATION of checked: ');
 });
 
 it('notices the planted fault old-fault-blocks beside a path that could not be tested', async () => {

@@ -76,9 +76,12 @@ function unlistedMembersIssue(
   return msg`PEERS on ${listHosts(checkedHosts)} lacks ${listHosts(lacking)}. ${advice}`;
 }
 
-/** Whether a host on its way out has no PEERS. It needs none, and its own removal may wait for this change. */
-export const leavesWithoutList = (context: CheckContext, id: HostAddress): boolean =>
-  hostPeerList(context, id)?.length === 0 && stageOf(context.view, id).stage === 'leaving';
+/** Whether a host has no PEERS, and needs none: it is on its way out, or has yet to be added. Its own change may wait for this one. */
+export function needsNoList(context: CheckContext, id: HostAddress): boolean {
+  if (hostPeerList(context, id)?.length !== 0) return false;
+  const { stage, evidence } = stageOf(context.view, id);
+  return stage === 'leaving' || ['not-installed', 'not-started', 'no-data'].includes(evidence);
+}
 
 /** Whether no host lists all of these peers. Hosts on their way in or out may be missing. */
 export function reliesOnDiscovery(context: CheckContext, members: readonly HostAddress[]): boolean {
@@ -133,7 +136,7 @@ function incompleteListIssue(
   const checkedHosts =
     only === undefined
       ? readableHosts(context, members).filter(
-          (id) => !leavesWithoutList(context, id) && !undecided.includes(id),
+          (id) => !needsNoList(context, id) && !undecided.includes(id),
         )
       : [only];
   const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
@@ -286,7 +289,7 @@ export const warnOfOutdatedPeerLists = (): Check =>
       const outdated = acceptedAbsentPeers(context).filter(
         (id) =>
           lookUpHost(context, id).facts !== null &&
-          !leavesWithoutList(context, id) &&
+          !needsNoList(context, id) &&
           !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
       );
       if (outdated.length === 0) return null;

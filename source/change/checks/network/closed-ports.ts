@@ -171,4 +171,3 @@ export function linksComeBack(
 /** The same before the turn of one peer. It tries all others itself, so that only two hosts are read. */
 export const linksComeBackInTurn = (id: HostAddress, others: readonly HostAddress[]): Check =>
   linksComeBack([id], [id, ...others], { probers: [id, ...others.slice(0, 1)] });
-export const warnOfClosedPorts = linksComeBack; //TMP
