@@ -105,7 +105,7 @@ const opened = async (
       if (statSync(path).isFile()) digests.add(createHash('sha256').update(readFileSync(path)).digest('hex'));
   };
   at.onCommand.add(sum);
-  const change = async (request: ChangeRequest, { copiesModel = true } = {}) => {
+  const change = async (request: ChangeRequest, { copiesModel = true, overrides = [] as string[] } = {}) => {
     const maintenance = await begin(console, request);
     maintenance.subscribe(() => {
       const model = maintenance.snapshot();
@@ -119,7 +119,7 @@ const opened = async (
       const painted = [describeChange(model.run, model.steps, model.now, model), commandSections(model.run)];
       seen.push(JSON.stringify([model.log, painted, model.output, model.steps]));
     });
-    const driven = await drive(maintenance, { expects: ['*'] });
+    const driven = await drive(maintenance, { expects: ['*'], overrides });
     expect(driven).toMatchObject({ how: 'finished' });
     // The next change begins when this one has given its lock back.
     await maintenance.ended;
@@ -288,7 +288,11 @@ describe(`secrets at random positions of every kind of line (seed ${SECRET_SEED}
     const stored = await snapshots('before');
     const json = await cli('status', '--once', '--json');
     const plan = await cli('plan', 'sync', h1);
-    await change({ kind: 'align', target: h1, reason: 'T-7' }, { copiesModel: false });
+    // Weave can't start with the planted lines.
+    await change(
+      { kind: 'align', target: h1, reason: 'T-7' },
+      { copiesModel: false, overrides: ['result-starts'] },
+    );
     const { shown: _, ...after } = await told([]);
     const places = { drawn, stored, json: [json], plan: [plan], ...after };
     const planted = [...variables, ...directives, { secret: option, line: '-password' }];
