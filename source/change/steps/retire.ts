@@ -143,9 +143,10 @@ export function retireFilesSteps(plan: TargetedInput): readonly Step[] {
       undo: undoByHand(msg`Add ${hostRef(id)} again, which copies the files from a peer.`),
       ...fields,
     });
+  const dropIns = (layout?.unitFiles ?? []).filter((path) => path.endsWith('.conf'));
   const edits = [
     ...[environmentFile, ...(layout?.environmentFiles ?? [])].map((path) => environmentEdit(plan, path)),
-    ...[null, ...(layout?.unitFiles ?? [])].map((path) => unitEdit(plan, path)),
+    ...[null, ...dropIns].map((path) => unitEdit(plan, path)),
   ];
   const nothingLeft = filesCheck(id, (facts, context) => {
     const left = [

@@ -26,7 +26,7 @@ const setups: readonly (readonly [string, string, readonly string[]])[] = [
   ['etc-default', 'PEERS in /etc/default/weave', []],
   ['range-in-the-unit', 'PEERS in /etc/sysconfig/weave', []],
   ['oneshot', 'PEERS in /etc/sysconfig/weave', restarts],
-  ['expose-in-the-unit', 'PEERS in /etc/sysconfig/weave', []],
+  ['expose-in-the-unit', 'PEERS in /etc/sysconfig/weave', ['password-readable']],
   ['flatcar', 'WEAVE_PEERS in /etc/weave.env', []],
   ['peers-in-the-unit', 'unit', adopt],
   ['all-name-the-first', 'PEERS in /etc/sysconfig/weave', adopt],
