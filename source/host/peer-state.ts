@@ -7,6 +7,7 @@ import { hasDataVolume } from './host-facts.ts';
 import { currentHost, currentReading, type Host, type HostState } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
 import { pendingSettings } from './startup/pending-settings.ts';
+import { launchPeers } from './startup/startup.ts';
 
 // Derives the state of a peer from two sources, which are fetched over SSH at different times. A poll asks weave's
 // status port for its report. A reading runs the probe.
@@ -75,6 +76,10 @@ export function isInstalled(state: HostState): boolean | null {
   const areBothKnown = container && unit;
   return areBothKnown ? false : null;
 }
+
+/** Whether a host has neither weave's container nor a list of peers. It has no settings that could differ from a peer's. */
+export const isNotSetUp = ({ facts, container, report }: Host): boolean =>
+  report === null && container?.status === 'absent' && launchPeers(facts)?.length === 0;
 
 /** Whether weave's container and its data are gone from a host, as after `weave reset`. */
 export const isReset = ({ facts, container, report }: Host): boolean =>

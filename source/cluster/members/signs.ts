@@ -2,7 +2,7 @@ import { hostPart } from '../../host/address.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import { currentHost, currentReport, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isInstalled, isReset, runsWeave } from '../../host/peer-state.ts';
+import { isInstalled, isNotSetUp, isReset, runsWeave } from '../../host/peer-state.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { areLinked, hasRing, ringEntries } from '../../weave/peer-report.ts';
 import { addedHosts, allHosts, type ClusterView } from '../cluster-view.ts';
@@ -42,7 +42,8 @@ export function isSeenRunning(view: ClusterView, id: HostAddress): boolean {
 /** Returns the other members whose PEERS could be read, by whether it names this host. */
 export function listingPeers({ peers, identities }: ClusterView, id: HostAddress) {
   const lists = peers.flatMap((peer) => {
-    const list = peer.id === id ? null : launchPeers(currentHost(peer.host).facts);
+    const host = currentHost(peer.host);
+    const list = peer.id === id || isNotSetUp(host) ? null : launchPeers(host.facts);
     return list ? { id: peer.id, isListed: list.some((entry) => identities.hostOf(entry) === id) } : [];
   });
   const where = (wanted: boolean) => lists.flatMap((list) => (list.isListed === wanted ? list.id : []));

@@ -1,5 +1,7 @@
 import { haveSameFields } from '../../base/same-fields.ts';
-import { currentReport, type HostState } from '../../host/host-state.ts';
+import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
+import { isNotSetUp } from '../../host/peer-state.ts';
+import { hasRing } from '../../weave/peer-report.ts';
 import { differsOnlyInUsage } from '../../weave/report-summary.ts';
 import {
   allHosts,
@@ -38,7 +40,11 @@ export function checkRules(
   const memberIds = identities.directory.ids.filter((id) => !roster.observers.has(id));
   // A host that is joining or leaving is expected to differ, so it is left out.
   const changing = changesMembers(change) ? changedHosts(change) : [];
-  const stable = members.filter(({ peer }) => !changing.includes(peer.address));
+  // Once there are addresses, `add` sets up a host that has nothing. Before that, a sync does.
+  const isPrimed = reports.some(({ report }) => hasRing(report));
+  const stable = members.filter(
+    (host) => !changing.includes(host.peer.address) && !(isPrimed && isNotSetUp(currentHost(host))),
+  );
   const context = createRuleContext(stable, identities.hostOf, changing);
   const newcomers = findNewcomers(reports);
   const isUnchanged =

@@ -145,14 +145,14 @@ const reportHalfStartedPeers = (context: FindingContext) => {
 const isUnprimed = ({ reports, space }: FindingContext): boolean =>
   reports.length > 0 && space.rings.length === 0;
 
-function adviseOnMissingInstallation(context: FindingContext, id: Member['id'] | undefined): Message {
-  const host = hostRef(id);
-  if (findMember(context, id)?.ipam.owned)
-    return msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', host)}, then add it.`;
+function adviseOnMissingInstallation(context: FindingContext, ids: readonly HostAddress[]): Message {
+  const owner = ids.find((id) => findMember(context, id)?.ipam.owned);
+  if (owner)
+    return msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', hostRef(owner))}, then add it.`;
   // Nothing can be added before the first prime, which may be waiting for this very host.
   if (isUnprimed(context))
     return msg`Give it the files of the other hosts by ${consoleCommand('sync')}, and then start it.`;
-  return msg`Take it out of the config here, or add it: ${consoleCommand('add', host)}.`;
+  return msg`To install weave there and let it join: ${consoleCommand('add', ...ids.map(hostRef))}.`;
 }
 
 /** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
@@ -186,7 +186,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
       subject: ['not-installed', ...notInstalled],
       title: msg`Weave is not installed on ${listHosts(notInstalled)}`,
       because: 'There is neither a weave unit nor a container.',
-      remedy: adviseOnMissingInstallation(context, notInstalled[0]),
+      remedy: adviseOnMissingInstallation(context, notInstalled),
     }),
   ];
 };

@@ -29,7 +29,11 @@ describe.each([
     const site = await openSite({ names });
     for (const { world, host, services } of site.demo.testbed.peers) {
       services.push(...Array.from({ length: 30 }, (_, n) => new Service(world, host, `${application}${n}`)));
-      for (const service of services) service.start();
+      for (const service of services) {
+        // An enabled unit would start the removed weave again, which blocks.
+        service.isEnabled = name !== 'remove';
+        service.start();
+      }
     }
     await new Promise<void>((resolve) => site.world.after(600_000, resolve));
     const console = openConsole('anna', { hasLabels: true });

@@ -115,6 +115,10 @@ const hidesOnlySharedPassword = (context: CheckContext, { named, runs }: FileDif
     });
   });
 
+/** Whether it hides only the password of a cluster that runs nowhere yet. Any password suits all of its hosts. */
+const hidesOnlyFirstPassword = ({ view }: CheckContext, { hidden, hiddenLines, runs }: FileDiff): boolean =>
+  view.reports.length + runs.length === 0 && hiddenLines.length === 1 && hidden.includes('WEAVE_PASSWORD');
+
 /**
  * Returns a check that warns if a file copied from the host `from` has content that its diff hides, such as secrets, or
  * runs other programs as root. A person must then accept that content.
@@ -128,7 +132,8 @@ export const warnOfHiddenContent = (
       const written = diff(context);
       const { hiddenLines: hidden = [], runs: programSettings = [], named: unredactedText } = written ?? {};
       if (hidden.length + programSettings.length === 0) return null;
-      if (written && hidesOnlySharedPassword(context, written)) return null;
+      if (written && (hidesOnlySharedPassword(context, written) || hidesOnlyFirstPassword(context, written)))
+        return null;
       const sentences: Message[] = [];
       if (hidden.length > 0)
         sentences.push(

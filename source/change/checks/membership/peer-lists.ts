@@ -21,6 +21,7 @@ import { describeProblems, failedResults } from '../../../cluster/rules/rule.ts'
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { FileState } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { isNotSetUp } from '../../../host/peer-state.ts';
 import { NO_FULL_LIST } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
 import { SYNC_ADVICE } from '../../../host/sync-advice.ts';
@@ -77,11 +78,9 @@ function unlistedMembersIssue(
 }
 
 /** Whether a host has no PEERS, and needs none: it is on its way out, or has yet to be added. Its own change may wait for this one. */
-export function needsNoList(context: CheckContext, id: HostAddress): boolean {
-  if (hostPeerList(context, id)?.length !== 0) return false;
-  const { stage, evidence } = stageOf(context.view, id);
-  return stage === 'leaving' || ['not-installed', 'not-started', 'no-data'].includes(evidence);
-}
+export const needsNoList = (context: CheckContext, id: HostAddress): boolean =>
+  isNotSetUp(lookUpHost(context, id)) ||
+  (hostPeerList(context, id)?.length === 0 && stageOf(context.view, id).stage === 'leaving');
 
 /** Whether no host lists all of these peers. Hosts on their way in or out may be missing. */
 export function reliesOnDiscovery(context: CheckContext, members: readonly HostAddress[]): boolean {
@@ -135,9 +134,7 @@ function incompleteListIssue(
   };
   const checkedHosts =
     only === undefined
-      ? readableHosts(context, members).filter(
-          (id) => !needsNoList(context, id) && !undecided.includes(id),
-        )
+      ? readableHosts(context, members).filter((id) => !needsNoList(context, id) && !undecided.includes(id))
       : [only];
   const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
   if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
