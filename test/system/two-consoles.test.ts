@@ -29,7 +29,7 @@ it('refuses a second change and names who holds the lock; a paused change can be
       who: 'anna@desk',
       procedure: 'remove-peer',
       target: h2,
-      step: { index: 3, of: 10, id: 'disable', sent: 'nothing' },
+      step: { index: 3, of: 12, id: 'disable', sent: 'nothing' },
     },
   };
   await inMemory.eventually(async () => expect(await ben.service.lock()).toMatchObject(holder));

@@ -1,5 +1,5 @@
 import { listHosts, listNames } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, msg, pathRef } from '../../base/text/message.ts';
 import { Secret } from '../../base/text/secret.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import { knownValue } from '../../host/facts/known.ts';
@@ -15,6 +15,7 @@ import { hostWithMostSettings } from '../checks/config/new-cluster-files.ts';
 import { usesOnlySleeve } from '../checks/config/new-cluster-transport.ts';
 import { linksEncrypted } from '../checks/config/password.ts';
 import {
+  type CheckedHost,
   checkFactsOfEach,
   hostsWhere,
   lookUpHost,
@@ -33,9 +34,11 @@ import { warnOfShortPassword, warnOfSubstitute } from './params/password-warning
 // Only the console that began the change has the password (`secret`). A console that resumes it takes the password
 // from the source host's files (`nextPassword`). If it was not written yet, a generated `substitute` is used.
 
-/** Returns the facts of the host whose files all others get. */
-const sourceFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
-  lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? UNKNOWN_HOST).facts;
+/** Returns the host whose files all others get. */
+const sourceHost = (context: CheckContext, ids: readonly HostAddress[]) =>
+  lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? UNKNOWN_HOST);
+
+const sourceFacts = (context: CheckContext, ids: readonly HostAddress[]) => sourceHost(context, ids).facts;
 
 type SourceFacts = ReturnType<typeof sourceFacts>;
 
@@ -104,7 +107,11 @@ function describeEncryption({ password, isPasswordDefault }: NetworkChoice, fact
 }
 
 /** Returns the lines of the plan that state range and encryption. */
-function describeNetwork(choice: NetworkChoice, facts: SourceFacts, usesSleeve: boolean): readonly Message[] {
+function describeNetwork(
+  choice: NetworkChoice,
+  { id, facts }: CheckedHost,
+  usesSleeve: boolean,
+): readonly Message[] {
   // `BY_SCRIPT` has the defaults of the weave script.
   const range = choice.range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range'];
   const lines = [
@@ -112,7 +119,7 @@ function describeNetwork(choice: NetworkChoice, facts: SourceFacts, usesSleeve: 
     msg`Encryption: ${describeEncryption(choice, facts)}. To change it later, all peers must restart together.`,
   ];
   if (!choice.password) return lines;
-  const place = facts ? facts.file.path : 'the environment file';
+  const place = facts ? pathRef(id, facts.file.path) : 'the environment file';
   const firewall = usesSleeve
     ? 'It needs no further port.'
     : 'Firewalls must let ESP (IP protocol 50) pass between the hosts, or their links fall back to the slower sleeve.';
@@ -181,7 +188,7 @@ export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice)
   describe: (context: CheckContext) =>
     describeNetwork(
       choiceInEffect(context, ids, choice),
-      sourceFacts(context, ids),
+      sourceHost(context, ids),
       usesOnlySleeve(context, ids),
     ),
   afterwards: (saved: SavedState) => noteForRecord(savedChoice(saved, choice)),

@@ -197,6 +197,7 @@ const commandsNotRecordedYet = [
   'keepingAdditions',
   'keepingUnits',
   'putBackCommand',
+  'readAuditCommand',
   'readLinkLogCommand',
   'readNoticeCommand',
   'readStampsCommand',

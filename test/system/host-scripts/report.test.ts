@@ -19,7 +19,7 @@ describe('the command on the host', () => {
   let folder: ReturnType<typeof temporaryFolder>;
   beforeEach(() => {
     folder = temporaryFolder();
-    for (const name of ['sh', 'env', 'sed', 'tr', 'cat'])
+    for (const name of ['sh', 'env', 'sed', 'tr', 'cat', 'head'])
       symlinkSync(
         execFileSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).trim(),
         join(folder.path, name),
