@@ -77,7 +77,7 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
   'a start that takes long': { make: onH2('starting'), row: ['not-ready: wait for the start'] },
   'an edit that adds a byte order mark': {
     make: on('h2', defect('byte order mark'), (machine) => edit(machine, (text) => `\uFEFF${text}`)),
-    row: ['list-drift: sync h1', 'list-drift: sync h1', 'file-misread: sync h1'],
+    row: ['list-drift: sync h1', 'file-misread: sync h1'],
   },
   'an edit that puts an unknown name into PEERS': {
     make: on('h2', defect('unknown name'), (machine) =>

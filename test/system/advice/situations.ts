@@ -339,6 +339,6 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       ({ files }) =>
         [hostPaths.unit, hostPaths.wants, hostPaths.environmentFile].map((path) => files.remove(path)),
     ),
-    row: ['tcp-refused: remove-dead h2', 'list-drift: sync h1', 'list-drift: sync h1'],
+    row: ['tcp-refused: remove-dead h2'],
   },
 };

@@ -223,12 +223,12 @@ describe('the files of a host', () => {
     expect(stepCommand(stepOf(create, id, from), context)?.input?.reveal()).toContain(`\n${text}`);
   });
 
-  it('make no password readable without a word, and need to know whose file is copied', () => {
+  it('make no password readable, and need to know whose file is copied', () => {
     const secret = bare('h4', {}, file([peersLine(...five), 'WEAVE_PASSWORD=x']));
     const context = fresh({
       hosts: { h4: secret, h2: bare('h2', {}, file([peersLine('h2')], { mode: '644' })) },
     });
-    expect(issues(create, id, context, from)).toBe('warn hidden');
+    expect(issues(create, id, context, from)).toBe('');
     expect(stepDiff(stepOf(create, id, from), { ...context, saved: from })?.lines.at(-1)).toBe(
       '+ (mode 600)',
     );
