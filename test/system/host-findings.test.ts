@@ -39,7 +39,7 @@ describe('what only the hosts can tell', () => {
       'warning list-unresolvable: 12',
       'info password-readable: 11 12 13 14 15',
     ]);
-    expect(fixes(document).slice(0, 3)).toEqual(['align', 'align', 'align']);
+    expect(fixes(document)).toEqual(['align', 'align', 'align']);
     expect(stdout).not.toMatch(/[0-9a-f]{64}/);
     expect(code).toBe(3);
   });

@@ -166,7 +166,9 @@ export const expectRemoved = async (
 /** The one state in which a bootstrap of these hosts must end. */
 export const expectCreated = async (site: AnySite, members: readonly string[]): Promise<void> => {
   for (const host of members) {
-    expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(`PEERS="${members.join(' ')}"\n`);
+    expect(fileOn(site, host, 'etc/sysconfig/weave')?.replace(/"\w{48}"/, 'generated')).toBe(
+      `PEERS="${members.join(' ')}"\nWEAVE_PASSWORD=generated\n`,
+    );
     expect(fileOn(site, host, 'etc/systemd/system/weave.service')).toContain('launch --no-restart $PEERS');
   }
   for (const { direct } of site.demo.testbed.world.weavers()) expect(direct).toEqual(members);

@@ -39,5 +39,8 @@ it('tells how to mend another --password by hand where the units have the list, 
   expect(advice[0]).toMatch(`on ${h3.host.address} by hand`);
   giveUnit(h3, 'the-password');
   await pasteAll(demo, advice, 'h3');
-  expect(await findings()).toMatchObject([{ id: 'not-uniform', fix: { kind: 'adopt' } }]);
+  expect(await findings()).toMatchObject([
+    { id: 'not-uniform', fix: { kind: 'adopt' } },
+    { id: 'password-readable' },
+  ]);
 });

@@ -101,7 +101,7 @@ it('takes back the addresses of the old name of a reinstalled host, also if a co
   const titles = () => collectFindings(ben.session.snapshot().view).map(({ title }) => title);
   await eventually(() => expect(titles()).toEqual(['An old name of h3 owns addresses']));
   const change = await begin(anna, { ...request, target: name });
-  await drive(change, { onReady: (step) => step === `mark:${h2}` && change.send({ kind: 'pause' }) });
+  await drive(change, { onReady: (step) => step === 'rmpeer' && change.send({ kind: 'pause' }) });
   const resumed = await ben.service.resume(await unfinished(ben));
   if (!resumed.ok) throw new Error(resumed.why);
   expect((await drive(resumed.maintenance, human)).how).toBe('finished');
