@@ -133,3 +133,30 @@ it('leaves the containers alone if their step is skipped, and ends with that pro
     'containers',
   ]);
 });
+
+// With the start of the plan and the key that leaves the last screen, that makes seven keys.
+it.each(['healthy', 'applications'] as const)(
+  'asks once for each of five hosts on a calm day: %s',
+  async (scenario) => {
+    const site = await openSite({ scenario });
+    const change = await begin(openConsole(), {
+      kind: 'restart-all',
+      target: null,
+      reason: '',
+      args: { maintenance: true },
+    });
+    const questions = new Set<string>();
+    const { how } = await drive(change, {
+      confirmsGroups: true,
+      waits: (step) => step.startsWith('work:'),
+      onReady: (step) => {
+        if (questions.has(step)) return;
+        questions.add(step);
+        if (step.startsWith('work:')) void site.demo.faults.run(`reboot h${step.at(-1)}`);
+      },
+    });
+    const keys = change.snapshot().log.filter(({ kind }) => kind === 'acknowledged' || kind === 'said');
+    const confirmed = [...questions].filter((step) => !step.startsWith('work:'));
+    expect([how, keys, confirmed]).toEqual(['finished', [], addresses(5).map((id) => `stop:${id}`)]);
+  },
+);
