@@ -600,14 +600,6 @@ describe('in simulated time', () => {
     expect(calls('h2')).toBe('ready after-start ready');
   });
 
-  it('blocks a drain that after-start could not undo', async () => {
-    const { machine, calls } = await open();
-    machine('h2').files.remove(hookPath('after-start'));
-    machine('h2').files.write(hookPath('after-start'), '');
-    await untilShown(await start('restart-peer', h2), /^blocked.*stays drained after its before-stop/s);
-    expect(calls('h2')).toBe('');
-  });
-
   it('says which hooks a new host lacks, and runs its after-start', async () => {
     const { install, calls } = await open();
     install('h4', 'after-start');

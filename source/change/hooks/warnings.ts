@@ -6,7 +6,7 @@ import { quote } from '../../remote/quote.ts';
 import { type Check, type CheckContext, check } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
-import { block, type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
+import { type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { describeFlaws } from './describe.ts';
 import { canRun, findHook, type HookHosts, hooksOn, plannedHosts } from './state.ts';
@@ -18,17 +18,16 @@ const warning: typeof check = (...given) => ({ ...check(...given), onlyInPlan: t
 function fileIssue(context: CheckContext, id: HostAddress, name: HookName, due: HookHosts): CheckIssue {
   const hook = findHook(context, id, name);
   const isDrained = due['before-stop'].includes(id) && canRun(context, id, 'before-stop');
-  const staysDrained = name === 'after-start' && isDrained;
-  const risk = staysDrained ? ' Without it, the host stays drained after its before-stop.' : '';
-  const level = staysDrained ? block : warn;
+  const risk =
+    name === 'after-start' && isDrained ? ' Without it, the host stays drained after its before-stop.' : '';
   if (hook !== undefined && hook.flaws.length > 0) {
     const { text, commands } = describeFlaws(id, hook);
-    return withCommands(level(msg`${text}${risk}`), id, commands);
+    return withCommands(warn(msg`${text}${risk}`), id, commands);
   }
   const miss = hooksOn(context, id)?.nearMisses.find((candidate) => candidate.name === name);
   if (miss === undefined) return null;
   const text = msg`${hookPath(miss.file)} on ${hostRef(id)} will not run: the hook must be a file named ${name}.${risk}`;
-  return withCommands(level(text), id, [`mv ${quote(hookPath(miss.file))} ${hookPath(name)}`]);
+  return withCommands(warn(text), id, [`mv ${quote(hookPath(miss.file))} ${hookPath(name)}`]);
 }
 
 function hooksCanRun(id: HostAddress, due: HookHosts): readonly Check[] {

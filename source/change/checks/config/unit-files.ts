@@ -1,7 +1,7 @@
 import { mostCommon } from '../../../base/majority.ts';
 import { clean } from '../../../base/text/clean.ts';
 import { listUpTo } from '../../../base/text/formatting.ts';
-import { consoleCommand, hostRef, joinMessages, msg } from '../../../base/text/message.ts';
+import { hostRef, joinMessages, msg } from '../../../base/text/message.ts';
 import { ADMIN_UNIT_DIR, pathOnHost } from '../../../cluster/host-layout.ts';
 import { unitRule } from '../../../cluster/rules/consistency-rules.ts';
 import { matchesFilePattern, parseEnvironmentPaths } from '../../../host/files/environment-paths.ts';
@@ -15,12 +15,7 @@ import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { unitTexts, withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
 import { fatalObstacle, type Obstacle } from '../../../host/startup/obstacle.ts';
-import {
-  analyzeStartup,
-  launchOption,
-  launchVariable,
-  passedVariables,
-} from '../../../host/startup/startup.ts';
+import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { mentions, settingsOfHost } from '../../../host/startup/startup-settings.ts';
 import { hasPlainUnitPaths, needsOfNewUnit, unitName, unitText } from '../../../remote/unit.ts';
 import {
@@ -327,12 +322,12 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
           withSecretsRevealed(target),
         );
         if (differing.length === 0) return null;
-        // A peer without the fast datapath still links, by weave's slower transport (sleeve), whose default MTU differs.
+        // A peer without the fast datapath still links, by sleeve, and the test of its traffic finds lost packets.
         if (differing.every((name) => name === 'WEAVE_NO_FASTDP')) {
-          const fact = msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}, so the links of ${hostRef(id)} will use sleeve.`;
-          if (launchVariable(source, 'WEAVE_MTU') ?? launchOption(source, 'mtu'))
-            return warn(msg`${fact} If that is not meant, correct its files first.`);
-          return msg`${fact} They would lose large packets. Correct its files, or give all hosts one MTU first: ${consoleCommand('set', 'WEAVE_MTU=1376')}.`;
+          const advice = 'If that is not meant, correct its files first.';
+          return warn(
+            msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. ${advice}`,
+          );
         }
         const names = differing
           .map((name) => clean(redactSettingName(name, passedVariables(source)), 80))

@@ -425,7 +425,6 @@ it.each([
 
 it.each([
   ['warns of sleeve, with which it still links', ['WEAVE_MTU=1300'], ['WEAVE_NO_FASTDP=1'], 'warn'],
-  ['is blocked by sleeve without a common MTU', [], ['WEAVE_NO_FASTDP=1'], 'block'],
   ['is blocked by any other setting', [], ['WEAVE_NO_FASTDP=1', 'WEAVE_MTU=1300'], 'block'],
   ['passes with the same settings', [], [], 'pass'],
 ])('a new host %s', (_, common, lines, level) => {
