@@ -137,6 +137,9 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
       const { check, because } = warning;
       for (const id of [warningId(warning), ...causesOf(warning)]) accepted.add(id);
       history.accepted.add(check);
+      // Whoever accepts that a founder is missing has gone on without it.
+      for (const cause of causesOf(warning))
+        if (cause.endsWith(' is missing')) history.skipped.add(addressOf(cause.split(' ')[0] ?? ''));
       noteAnswer(
         'a',
         partsOfResult(warning).flatMap((part) =>

@@ -116,7 +116,8 @@ export const probeOptionsFor = (
   // The later steps of a batch are judged on this reading, too.
   const isInBatch = (index: number) => batch !== undefined && commandOf(steps[index])?.batch === batch;
   const reads = (extraReadsByHost(steps).get(host) ?? []).filter(
-    ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && (isUsedEarly || isInBatch(index))),
+    ({ index, isUsedEarly }) =>
+      isPreCheck || index === at || (index > at && (isUsedEarly || isInBatch(index))),
   );
   // A person may stop Docker at any moment of their work.
   const step = steps[at];

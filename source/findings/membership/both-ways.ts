@@ -3,7 +3,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
-import { fixedPeers, outsidersIn, undecidedMembers, undecidedPeers } from '../../cluster/members/queries.ts';
+import { fixedPeers, outsidersIn, undecidedPeers } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
@@ -116,15 +116,5 @@ export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView,
   if (first === undefined) return finding;
   const choice = describeChoice(view, first, undecided);
   const others = finding.setting === peerListRule.subject ? adviseOnOtherPeers(view, undecided) : '';
-  // Nothing conflicts if the record of a removal and most lists agree that the host is out.
-  const { listing, lacking } = listingPeers(view, first);
-  const isOutByAll =
-    undecided.length === 1 && undecidedMembers(view).length === 0 && listing.length < lacking.length;
-  const keepsFix = isOutByAll && finding.setting === peerListRule.subject && others === '';
-  return {
-    ...finding,
-    suggestedChange: keepsFix ? finding.suggestedChange : undefined,
-    isEffect: true,
-    remedy: msg`${choice}${others}`,
-  };
+  return { ...finding, suggestedChange: undefined, isEffect: true, remedy: msg`${choice}${others}` };
 }

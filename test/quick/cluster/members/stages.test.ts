@@ -474,9 +474,9 @@ describe('after work by hand', () => {
     );
   });
 
-  it('a sync that would drop a removed host which has joined again asks first', () => {
+  it('a sync that would drop a removed host which has joined again has no key, and asks', () => {
     const view = viewOf({ weave: 'linked', changes: [removed], listedOn: 'ad' });
-    expect(collectFindings(view).flatMap(({ fix }) => fix?.kind ?? [])).toEqual(['align']);
+    expect(collectFindings(view).flatMap(({ fix }) => fix ?? [])).toEqual([]);
     const { because } = warnOfUndecidedPeers().run({ view, now: 1000, readings: new Map(), saved: {} });
     expect(renderForView(view, because)).toMatch(/^This takes d out of PEERS.*weave-console add d/);
   });
