@@ -116,7 +116,16 @@ describe('the layers', () => {
       ({ path, from }) =>
         isPure(path) &&
         !from.startsWith('.') &&
-        !['zod', 'zod/v4/core', 'string-width', 'slice-ansi', 'leven'].includes(from),
+        ![
+          'zod',
+          'zod/v4/core',
+          'string-width',
+          'slice-ansi',
+          'leven',
+          'diff',
+          'jsonc-parser',
+          '@exodus/bytes/encoding-lite.js',
+        ].includes(from),
     );
     expect(impure.map(({ path, from }) => `${path} -> ${from}`)).toEqual([]);
   });

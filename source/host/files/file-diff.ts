@@ -1,3 +1,4 @@
+import { diffArrays } from 'diff';
 import { clean } from '../../base/text/clean.ts';
 import { REDACTED, Secret } from '../../base/text/secret.ts';
 import { type PeerListChange, peerListChange } from './peer-list-change.ts';
@@ -7,38 +8,15 @@ import type { FilePart } from './redaction.ts';
 // its real `text`, the redacted text that is `shown`, and the name that it `sets`, which is null for a comment.
 
 /** A part of a file (an assignment, directive or comment) that was removed, added or kept. */
-type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
+type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart };
 
-/** Compares two files part by part. It takes quadratic time, so it is only for files of some hundred lines. */
-const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] => {
-  const isSame = (oldAt: number, newAt: number): boolean => before[oldAt]?.text === after[newAt]?.text;
-  const width = after.length + 1;
-  const table = new Uint32Array((before.length + 1) * width);
-  /** Returns the length of the longest common subsequence of both files from these positions on. */
-  const common = (oldAt: number, newAt: number): number => table[oldAt * width + newAt] ?? 0;
-  for (let oldAt = before.length - 1; oldAt >= 0; oldAt -= 1)
-    for (let newAt = after.length - 1; newAt >= 0; newAt -= 1)
-      table[oldAt * width + newAt] = isSame(oldAt, newAt)
-        ? common(oldAt + 1, newAt + 1) + 1
-        : Math.max(common(oldAt + 1, newAt), common(oldAt, newAt + 1));
-
-  const signAt = (oldAt: number, newAt: number): Change['sign'] => {
-    if (isSame(oldAt, newAt)) return '  ';
-    if (newAt === after.length) return '- ';
-    if (oldAt === before.length) return '+ ';
-    return common(oldAt + 1, newAt) >= common(oldAt, newAt + 1) ? '- ' : '+ ';
-  };
-  const changes: Change[] = [];
-  let oldAt = 0;
-  let newAt = 0;
-  while (oldAt < before.length || newAt < after.length) {
-    const sign = signAt(oldAt, newAt);
-    changes.push({ sign, part: sign === '+ ' ? after[newAt] : before[oldAt] });
-    if (sign !== '+ ') oldAt += 1;
-    if (sign !== '- ') newAt += 1;
-  }
-  return changes;
-};
+const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): readonly Change[] =>
+  diffArrays([...before], [...after], { comparator: (a, b) => a.text === b.text }).flatMap(
+    ({ added, removed, value }) => {
+      const sign = added ? '+ ' : '- ';
+      return value.map((part): Change => ({ sign: added || removed ? sign : '  ', part }));
+    },
+  );
 
 /** The difference between two versions of a file, computed from the very bytes that are written. */
 export type FileDiff = {
@@ -107,19 +85,19 @@ const detectManagingTool = (parts: readonly FilePart[]): string | null => {
 };
 
 const partsWithSign = (changes: readonly Change[], wanted: Change['sign']): readonly FilePart[] =>
-  changes.filter(({ sign }) => sign === wanted).flatMap(({ part }) => part ?? []);
+  changes.filter(({ sign }) => sign === wanted).map(({ part }) => part);
 
 /** Returns the redacted lines of a change. `removedTexts` are the redacted texts of all removed parts. */
 const formatChange = ({ sign, part }: Change, removedTexts: ReadonlySet<string>): readonly string[] => {
   if (sign === '  ') return [];
-  let text = part?.shown ?? '';
-  const isRedacted = text !== part?.text;
+  let text = part.shown;
+  const isRedacted = text !== part.text;
   if (isRedacted) {
     // The same placeholder on both sides would look as if nothing had changed.
     if (sign === '+ ' && removedTexts.has(text)) text = text.replace(REDACTED, '(hidden, another)');
     // The usual placeholder is "(removed)", which in a diff would read as deleted.
     text = text.replaceAll(REDACTED, '(hidden)');
-    const unnamed = sign === '- ' ? (part?.variables ?? []).filter((name) => !text.includes(`${name}=`)) : [];
+    const unnamed = sign === '- ' ? (part.variables ?? []).filter((name) => !text.includes(`${name}=`)) : [];
     if (unnamed.length > 0)
       text = text.replace('(hidden)', unnamed.map((name) => `${name}=(hidden)`).join(' '));
   }
@@ -139,7 +117,7 @@ const findPeerListEdits = (
   changes.flatMap(({ sign, part, lines }, at) => {
     const next = changes[at + 1];
     // An edited assignment shows as a removed part that is directly followed by an added one.
-    if (sign !== '- ' || next?.sign !== '+ ' || !part || !next.part) return [];
+    if (sign !== '- ' || next?.sign !== '+ ') return [];
     if (!takesEffect(part, before) || !takesEffect(next.part, after)) return [];
     const edit = peerListChange(part, next.part);
     if (!edit) return [];
@@ -160,7 +138,7 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
     lines: formatted.flatMap(({ sign, lines }) => lines.map((line) => `${sign}${line}`)),
     added: formatted.flatMap(({ sign, lines }) => (sign === '+ ' ? lines : [])),
     peerLists: findPeerListEdits(formatted, before, after),
-    whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
+    whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part.text]))),
     managedBy: detectManagingTool(before),
     hidden: names(hidden),
     hiddenLines: hidden.map(({ shown }) => clean(shown.trim().replaceAll(REDACTED, '(hidden)'), 120)),
