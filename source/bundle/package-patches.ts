@@ -27,6 +27,17 @@ export const patches: Readonly<Record<string, Patch>> = {
   'conf-migrations': { module: /^semver/, importer: '/conf/', code: unused },
   'ssh2-http-agents': { module: /^\.\/http-agents\.js$/, importer: '/ssh2/', code: unused },
 
+  // Its main file is UMD, whose imports esbuild can't follow.
+  'jsonc-parser': { module: /^jsonc-parser$/, code: "export * from 'jsonc-parser/lib/esm/main.js';" },
+
+  // `atomically` takes one `write` for the whole. On a disk that is nearly full, half a config would replace the old one.
+  'atomically-short-write': {
+    module: /^node:fs$/,
+    importer: '/stubborn-fs/',
+    code: `import fs from 'node:fs';
+      export default Object.create(fs, { writeSync: { value: (file, data) => fs.writeFileSync(file, data) } });`,
+  },
+
   // ssh2 works without its native parts. With this it doesn't search for them outside the bundle.
   'ssh2-native': {
     module: /^cpu-features$|\.node$/,

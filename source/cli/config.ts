@@ -10,10 +10,8 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import {
   ConfigUnchanged,
   configPath,
-  decodeConfig,
   loadConfig,
   loadConfigEntries,
-  parseConfig,
   readConfigFile,
 } from '../disk/config.ts';
 import { type ClusterConfig, colors, normalizeColor } from '../disk/config-schema.ts';
@@ -165,10 +163,7 @@ const temporaryCopy = (content: Uint8Array): string => {
 
 /** Replaces the config file with `after`. Throws if that is invalid, or the file no longer holds `before`. */
 function saveIfValid(path: string, before: Buffer | null, after: Buffer): void {
-  const text = decodeConfig(after, path);
-  // This only validates: it throws if the text is no valid config.
-  parseConfig(text, path);
-  if (!replaceConfig(path, text, before && decodeFile(before)))
+  if (!replaceConfig(path, decodeFile(after), before && decodeFile(before)))
     throw new UsageProblem(`${path} was changed by somebody else.`);
 }
 

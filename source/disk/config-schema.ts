@@ -1,9 +1,6 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
 
-// The schema of the console's config file. The old "format 1" lists `peers` and `spares`, and the current format lists
-// `hosts`. The field `schema` is 1 in both.
-
 const port = z.int().min(1).max(65535);
 const hostPort = z
   .string()
@@ -92,7 +89,18 @@ const color = z.preprocess(
   z.enum(colors),
 );
 
-const hosts = z.array(host).min(1, 'needs at least one host').max(1000);
+const hosts = z
+  .array(host)
+  .min(1, 'needs at least one host')
+  .max(1000)
+  .superRefine((list, context) => {
+    const seen = new Set<string>();
+    for (const [index, { address }] of list.entries()) {
+      if (seen.has(address))
+        context.addIssue({ code: 'custom', path: [index, 'address'], message: `${address} is listed twice` });
+      seen.add(address);
+    }
+  });
 
 const cluster = z.strictObject({
   color: color.optional(),
@@ -106,37 +114,9 @@ const cluster = z.strictObject({
 /** One cluster of the config file, without defaults. */
 export type ClusterConfig = z.infer<typeof cluster>;
 
-/** The keys under which a cluster can list hosts. `peers` and `spares` are those of format 1. */
-export const hostLists = ['hosts', 'peers', 'spares'] as const;
-
-/** A cluster as any release wrote it. Format 1 has `peers` and `spares` in place of `hosts`. */
-const storedCluster = cluster
-  .extend({
-    hosts: hosts.optional(),
-    peers: hosts.optional(),
-    spares: z.array(host).max(500).optional(),
-    // Old files may have this setting. `migrateConfig` drops it.
-    transport: z.literal('ssh2').optional(),
-  })
-  .superRefine((stored, context) => {
-    const addIssue = (path: PropertyKey[], message: string) =>
-      context.addIssue({ code: 'custom', path, message });
-    if (!stored.hosts && !stored.peers) addIssue(['hosts'], 'is missing');
-    const seen = new Set<string>();
-    for (const list of hostLists) {
-      if (list !== 'hosts' && stored.hosts && stored[list])
-        addIssue([list], 'can\'t stand beside "hosts". Move its entries there');
-      else
-        stored[list]?.forEach(({ address }, index) => {
-          if (seen.has(address)) addIssue([list, index, 'address'], `${address} is listed twice`);
-          seen.add(address);
-        });
-    }
-  });
-
 /** The schema of the config file. Unknown keys are errors, so a typo isn't ignored silently. */
 export const configSchema = z
-  .strictObject({ schema: z.literal(1), clusters: z.record(z.string(), storedCluster) })
+  .strictObject({ schema: z.literal(1), clusters: z.record(z.string(), cluster) })
   .superRefine((config, context) => {
     for (const name of Object.keys(config.clusters))
       if (!/^\P{C}{1,100}$/u.test(name))
@@ -146,18 +126,4 @@ export const configSchema = z
           message: 'a name has 1 to 100 characters, all of which can be printed',
         });
   });
-/** The config as it is in the file, in any format. */
-export type StoredConfig = z.infer<typeof configSchema>;
-/** The config in the current format. */
-export type ConfigFile = { readonly schema: 1; readonly clusters: Readonly<Record<string, ClusterConfig>> };
-
-/** Converts a stored config to the current format. */
-export const migrateConfig = ({ clusters }: StoredConfig): ConfigFile => ({
-  schema: 1,
-  clusters: Object.fromEntries(
-    Object.entries(clusters).map(([name, { peers = [], spares = [], transport: _, ...rest }]) => [
-      name,
-      { ...rest, hosts: rest.hosts ?? [...peers, ...spares] },
-    ]),
-  ),
-});
+export type ConfigFile = z.infer<typeof configSchema>;

@@ -1,29 +1,20 @@
-import { isUtf8 } from 'node:buffer';
-import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, dirname, extname, join, resolve } from 'node:path';
-import Conf from 'conf';
+import { basename, dirname, join, resolve } from 'node:path';
+import Conf, { type Options } from 'conf';
 import type { z } from 'zod';
-import { decodeFile, detectUtf16 } from '../base/text/bytes.ts';
+import { decodeFile } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { formatFieldPath } from '../base/text/json.ts';
 import { findJsonMistake } from '../base/text/json-mistake.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { fileLimits } from '../input/limits.ts';
-import { describeFileError, readBytes } from '../input/read-file.ts';
-import {
-  type ClusterConfig,
-  type ConfigFile,
-  configSchema,
-  hostLists,
-  migrateConfig,
-  type StoredConfig,
-} from './config-schema.ts';
+import { type FileLimit, fileLimits } from '../input/limits.ts';
+import { checkFile, describeFileError, readBytes } from '../input/read-file.ts';
+import { listedSpares, migrateCluster } from './config-migration.ts';
+import { type ClusterConfig, type ConfigFile, configSchema } from './config-schema.ts';
 import { unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
-// Reads and validates the console's config, a JSON file of clusters. A `StoredConfig` is the file as written, maybe in
-// the old format with `peers` in place of `hosts`. `migrateConfig` converts that. Both formats have `"schema": 1`.
+// Reads and validates the console's config, a JSON file of clusters that the package `conf` stores.
 
 const MAX_FIELD_LENGTH = 120;
 const MAX_PROBLEM_LENGTH = 200;
@@ -67,37 +58,34 @@ const nextStep = 'Fix the file and try again.';
 /** A problem whose message says that the config was not changed. */
 export class ConfigUnchanged extends UsageProblem {}
 
-const unusableConfigError = (path: string, error: unknown): UsageProblem =>
-  new ConfigUnchanged(
-    `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. ` +
-      'Fix that, or name another file with --config.',
-  );
-
-/** Reads a config file; null if there is none. With `pipes`, it may also be a pipe. Throws UsageProblem. */
-export const readConfigFile = (path: string, options?: { readonly pipes: boolean }): Buffer | null => {
+/** Returns the result of `read`, or null if the config at `path` doesn't exist. Throws UsageProblem. */
+const reading = <T>(path: string, read: () => T): T | null => {
   try {
-    return unlessMissing(() =>
-      readBytes(path, options?.pipes ? fileLimits.config : { ...fileLimits.config, pipeTime: undefined }),
-    );
+    return unlessMissing(read);
   } catch (error) {
-    throw unusableConfigError(path, error);
+    if (error instanceof UsageProblem) throw error;
+    throw new ConfigUnchanged(
+      `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. ` +
+        'Fix that, or name another file with --config.',
+    );
   }
 };
 
-/** Decodes a config file as UTF-8 or UTF-16. Throws UsageProblem for an encoding that could only be guessed. */
-export const decodeConfig = (bytes: Uint8Array, path: string): string => {
-  const text = decodeFile(bytes);
-  if (isUtf8(bytes) || detectUtf16(bytes) !== null) return text;
-  // Decoding has replaced the invalid bytes with U+FFFD.
-  const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
-  throw new UsageProblem(
-    `${path}: line ${line} is not text in UTF-8.\nSave the file as UTF-8 and try again.`,
-  );
-};
+/** The limit of a config that is going to be saved, and so can't be a pipe. */
+export const savedConfigLimit = { ...fileLimits.config, pipeTime: undefined };
+
+/** Reads the bytes of a config file for an editor; null if there is none. Throws UsageProblem. */
+export const readConfigFile = (path: string): Buffer | null =>
+  reading(path, () => readBytes(path, savedConfigLimit));
 
 /** Parses the text of a config file as JSON of a format that this version reads. Throws UsageProblem. */
-const parseJson = (raw: string, path: string): unknown => {
-  const text = raw.replace(/^\uFEFF/, '');
+const parseJson = (text: string, path: string): unknown => {
+  const invalidByte = text.search(/[\0\ufffd]/);
+  if (invalidByte >= 0)
+    throw new UsageProblem(
+      `${path}: line ${text.slice(0, invalidByte).split('\n').length} is not text in UTF-8.\n` +
+        'Save the file as UTF-8 and try again.',
+    );
   const mistake = findJsonMistake(text);
   if (mistake !== null)
     throw new UsageProblem(
@@ -113,7 +101,7 @@ const parseJson = (raw: string, path: string): unknown => {
   return json;
 };
 
-const validate = (json: unknown, path: string): StoredConfig => {
+const validate = (json: unknown, path: string): ConfigFile => {
   const read = configSchema.safeParse(json, { error: expectedValue, jitless: true });
   if (read.success) return read.data;
   const lines = describeIssues(read.error.issues).slice(0, MAX_ISSUES_SHOWN);
@@ -121,13 +109,11 @@ const validate = (json: unknown, path: string): StoredConfig => {
   throw new UsageProblem([`${path}: ${heading}:`, ...lines, nextStep].join('\n'));
 };
 
-const parseStored = (text: string, path: string): StoredConfig => validate(parseJson(text, path), path);
-
 /** A config file whose top level is valid. The entries of its clusters are as they were written, and may be wrong. */
 export type UncheckedConfig = { readonly schema: 1; readonly clusters: Readonly<Record<string, unknown>> };
 
 /** Parses the text of a config file, and validates all but the entries of its clusters. Throws UsageProblem. */
-export const parseUncheckedConfig = (text: string, path: string): UncheckedConfig => {
+const parseUncheckedConfig = (text: string, path: string): UncheckedConfig => {
   const json = parseJson(text, path) as UncheckedConfig | null;
   const clusters = json?.clusters;
   const hasEntries = typeof clusters === 'object' && clusters !== null && !Array.isArray(clusters);
@@ -135,8 +121,15 @@ export const parseUncheckedConfig = (text: string, path: string): UncheckedConfi
   return json as UncheckedConfig;
 };
 
+/** Converts all clusters to the current format, and validates them. */
+const validateClusters = (clusters: UncheckedConfig['clusters'], path: string): ConfigFile => {
+  const migrated = Object.entries(clusters).map(([name, entry]) => [name, migrateCluster(entry)]);
+  return validate({ schema: 1, clusters: Object.fromEntries(migrated) }, path);
+};
+
 /** Parses and validates the text of a config file. Throws UsageProblem with the file name and each wrong field. */
-export const parseConfig = (text: string, path: string): ConfigFile => migrateConfig(parseStored(text, path));
+export const parseConfig = (text: string, path: string): ConfigFile =>
+  validateClusters(parseUncheckedConfig(text, path).clusters, path);
 
 /**
  * Returns the path of this user's config file, and creates nothing.
@@ -153,28 +146,27 @@ export const configPath = (
   return join(env.XDG_CONFIG_HOME || join(home, '.config'), 'weave-console', 'config.json');
 };
 
-type Parser<T> = (text: string, path: string) => T;
+/** Opens the store of the config at `path`. If there is no such file, `conf` creates its folder. */
+export const openStore = (path: string, options: Options<UncheckedConfig>): Conf<UncheckedConfig> =>
+  new Conf({ cwd: dirname(path), configName: basename(path), fileExtension: '', ...options });
 
-/** Opens a config file with the `conf` package, which leaves the parsing to `parse`. */
-const openStore = <T extends Record<string, unknown>>(file: string, parse: Parser<T>): Conf<T> => {
-  // `conf` reads the file again for each access, so the first result of parsing is kept.
-  let stored: T | undefined;
-  return new Conf<T>({
-    projectName: 'weave-console',
-    projectSuffix: '',
-    configFileMode: 0o600,
-    cwd: dirname(file),
-    configName: basename(file, extname(file)),
-    fileExtension: extname(file).slice(1),
-    deserialize: (text) => (stored ??= parse(text, file)),
+/** Reads the config at `path`; null if there is none. Throws UsageProblem. */
+export const readConfig = (path: string, limit: FileLimit = fileLimits.config): UncheckedConfig | null =>
+  reading(path, () => {
+    // `conf` reads a file twice, without a limit and as UTF-8. So it can't take a pipe or a byte order mark.
+    const parseBytes = () => parseUncheckedConfig(decodeFile(readBytes(path, limit)), path);
+    if (!checkFile(path, limit).isFile()) return parseBytes();
+    let parsed: UncheckedConfig | undefined;
+    const deserialize = (text: string) =>
+      (parsed ??= /^[\ufeff\ufffd]/.test(text) ? parseBytes() : parseUncheckedConfig(text, path));
+    return openStore(path, { deserialize }).store;
   });
-};
 
 /**
  * Checks that each `unitFile` setting names a usable systemd unit.
  * Throws UsageProblem with the file name and each wrong field.
  */
-export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void => {
+export const checkUnitFiles = ({ clusters }: ConfigFile, path: string): void => {
   const problems: string[] = [];
   const check = (unitFile: string | undefined, fieldPath: readonly (string | number)[]): void => {
     try {
@@ -187,36 +179,19 @@ export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void =
   };
   for (const [name, cluster] of Object.entries(clusters)) {
     check(cluster.unitFile, ['clusters', name]);
-    for (const list of hostLists) {
-      const hosts = cluster[list] ?? [];
-      for (const [index, host] of hosts.entries()) check(host.unitFile, ['clusters', name, list, index]);
-    }
+    for (const [index, host] of cluster.hosts.entries())
+      check(host.unitFile, ['clusters', name, 'hosts', index]);
   }
   if (problems.length > 0)
     throw new UsageProblem([`${path}: a unit can't be used:`, ...problems, nextStep].join('\n'));
 };
 
-/** The content of each config that came through a pipe, which can be read only once. */
-const pipedConfigs = new Map<string, Buffer>();
-
-/** Reads and parses the config file `file`, by default the user's own. Returns null if that one doesn't exist yet. */
-const loadFile = <T extends Record<string, unknown>>(file: string | undefined, parse: Parser<T>) => {
+/** Reads the config file `file`, by default the user's own. Returns null if that one doesn't exist yet. */
+const loadFile = (file: string | undefined) => {
   const path = file === undefined ? configPath() : resolve(file);
-  const bytes = pipedConfigs.get(path) ?? readConfigFile(path, { pipes: true });
-  if (bytes === null) {
-    if (file === undefined) return null;
-    throw new UsageProblem(`${path}: there is no such config file.`);
-  }
-  const text = decodeConfig(bytes, path);
-  try {
-    const isFile = statSync(path).isFile();
-    if (!isFile) pipedConfigs.set(path, bytes);
-    // `conf` takes neither a pipe nor UTF-16.
-    const canUseConf = isFile && detectUtf16(bytes) === null;
-    return { path, stored: canUseConf ? { ...openStore(path, parse).store } : parse(text, path) };
-  } catch (error) {
-    throw error instanceof UsageProblem ? error : unusableConfigError(path, error);
-  }
+  const stored = readConfig(path);
+  if (stored === null && file !== undefined) throw new UsageProblem(`${path}: there is no such config file.`);
+  return stored && { path, clusters: stored.clusters };
 };
 
 /**
@@ -224,10 +199,12 @@ const loadFile = <T extends Record<string, unknown>>(file: string | undefined, p
  * and the user has no config yet. Throws UsageProblem if `file` is missing, or if the config is unreadable or invalid.
  */
 export const loadConfig = (file?: string) => {
-  const loaded = loadFile(file, parseStored);
+  const loaded = loadFile(file);
   if (loaded === null) return null;
-  checkUnitFiles(loaded.stored, loaded.path);
-  return { ...loaded, config: migrateConfig(loaded.stored) };
+  const { path, clusters } = loaded;
+  const config = validateClusters(clusters, path);
+  checkUnitFiles(config, path);
+  return { path, config };
 };
 
 /** One cluster of the config file: its settings, or the message that says what is wrong with them. */
@@ -235,7 +212,7 @@ export type ConfigEntry = { readonly name: string } & (
   | {
       readonly problem?: undefined;
       readonly config: ClusterConfig;
-      /** The hosts that a config in the old format lists as `spares`. They stay out of a new cluster. */
+      /** The hosts that the file marks as spares. They stay out of a new cluster. */
       readonly spares?: readonly string[];
     }
   | { readonly problem: string }
@@ -244,10 +221,9 @@ export type ConfigEntry = { readonly name: string } & (
 /** Validates the entry of one cluster by itself, and converts it to the current format. */
 export const checkEntry = (name: string, entry: unknown, path: string): ConfigEntry => {
   try {
-    const stored = validate({ schema: 1, clusters: { [name]: entry } }, path);
-    checkUnitFiles(stored, path);
-    const config = migrateConfig(stored).clusters[name] as ClusterConfig;
-    return { name, config, spares: stored.clusters[name]?.spares?.map(({ address }) => address) };
+    const valid = validateClusters({ [name]: entry }, path);
+    checkUnitFiles(valid, path);
+    return { name, config: valid.clusters[name] as ClusterConfig, spares: listedSpares(entry) };
   } catch (error) {
     if (!(error instanceof UsageProblem)) throw error;
     return { name, problem: error.message };
@@ -268,11 +244,11 @@ export type ConfigEntries = { readonly path: string; readonly entries: readonly 
  * keep the other clusters from being used.
  */
 export const loadConfigEntries = (file?: string): ConfigEntries | null => {
-  const loaded = loadFile(file, parseUncheckedConfig);
+  const loaded = loadFile(file);
   if (loaded === null) return null;
-  const { path, stored } = loaded;
+  const { path, clusters } = loaded;
   return {
     path,
-    entries: Object.entries(stored.clusters).map(([name, entry]) => checkEntry(name, entry, path)),
+    entries: Object.entries(clusters).map(([name, entry]) => checkEntry(name, entry, path)),
   };
 };

@@ -1,34 +1,40 @@
 import {
+  accessSync,
   closeSync,
-  existsSync,
+  constants,
   lstatSync,
   mkdirSync,
   openSync,
-  readlinkSync,
   realpathSync,
   rmSync,
+  type Stats,
   statSync,
+  truncateSync,
+  writeFileSync,
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { decodeFile } from '../base/text/bytes.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type AddressChange, afterAddressChange, withNewAddress, withNewPeer } from '../host/inventory.ts';
 import { fileLimits, tooLargeError } from '../input/limits.ts';
-import { blockBriefly, describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
+import { blockBriefly, describeFileError, systemErrorCode } from '../input/read-file.ts';
 import { quote } from '../remote/quote.ts';
 import {
   ConfigUnchanged,
   checkEntry,
   checkUnitFiles,
   configPath,
-  decodeConfig,
   noSuchCluster,
+  openStore,
   parseConfig,
-  parseUncheckedConfig,
+  readConfig,
   readConfigFile,
+  savedConfigLimit,
+  type UncheckedConfig,
 } from './config.ts';
+import { backUpBeforeMigration } from './config-migration.ts';
 import type { ClusterConfig, HostEntry } from './config-schema.ts';
-import { copyOwnership, rewriteFile, unlessMissing, writeAtomically } from './files.ts';
+import { unlessMissing } from './files.ts';
 
 /** A lock file that stays unchanged for this long (ms) is stale: its process died. */
 const STALE_AFTER = 3_000;
@@ -87,56 +93,41 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
   }
 };
 
-/**
- * Whether a config is in the old format, "format 1", which lists `peers` in place of `hosts`. The field `schema` does
- * not tell, since it is 1 in both.
- */
-const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text ?? '');
+/** Whether this account may give a new file the owner and group of an existing one. */
+const mayCopyOwner = ({ uid, gid }: Stats): boolean =>
+  process.geteuid?.() === 0 || (process.geteuid?.() === uid && Boolean(process.getgroups?.().includes(gid)));
 
-/**
- * Copies a config of format 1 aside, since the release that wrote it can't read the new file.
- * No earlier copy is replaced.
- */
-const backUpFormat1 = (file: string): void => {
-  let copy = `${file}.format-1`;
-  for (let next = 2; existsSync(copy); next++) copy = `${file}.format-1.${next}`;
-  writeAtomically(copy, readBytes(file, fileLimits.config));
-  copyOwnership(copy, statSync(file));
-};
-
-/**
- * Returns the file that a symlink leads to, even if it doesn't exist yet.
- * Saving replaces that file, so the link stays.
- */
-const followSymlinks = (path: string): string => {
-  const real = unlessMissing(() => realpathSync(path));
-  if (real !== null) return real;
-  const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
-  return isLink ? followSymlinks(resolve(realpathSync(dirname(path)), readlinkSync(path))) : path;
-};
-
-/**
- * Replaces a config file, which keeps its owner and mode; a new one gets mode 0600.
- * Returns false and writes nothing if the file no longer equals `before` (null: no file). Throws UsageProblem.
- */
-export const replaceConfig = (
+/** Stores a config as `text`. The file keeps its owner, group and mode; a new one gets mode 0600. */
+const storeConfig = (
   path: string,
-  text: string,
-  before: string | null,
-  staleAfter = STALE_AFTER,
-): boolean => {
+  config: UncheckedConfig,
+  text = `${JSON.stringify(config, null, 2)}\n`,
+): void => {
+  if (Buffer.byteLength(text) > fileLimits.config.bytes) throw tooLargeError(fileLimits.config);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats) {
+    accessSync(path, constants.W_OK);
+    backUpBeforeMigration(realpathSync(path), text);
+  }
+  if (stats && !mayCopyOwner(stats)) {
+    // `conf` replaces the file, which would take a team's config from its owner.
+    writeFileSync(path, text, { flag: 'r+', flush: true });
+    truncateSync(path, Buffer.byteLength(text));
+    return;
+  }
+  // The old content isn't parsed, since `config edit` replaces a broken file, too.
+  const options = {
+    deserialize: () => config,
+    serialize: () => text,
+    configFileMode: stats ? undefined : 0o600,
+  };
+  openStore(path, options).store = config;
+};
+
+/** Runs `save` under the lock of the config at `path`, which all symlinks to it share. Throws UsageProblem. */
+const saving = <T>(path: string, save: () => T, staleAfter = STALE_AFTER): T => {
   try {
-    if (Buffer.byteLength(text) > fileLimits.config.bytes) throw tooLargeError(fileLimits.config);
-    const file = followSymlinks(path);
-    return withLockFile(file, staleAfter, () => {
-      const bytes = readConfigFile(file);
-      const currentText = bytes && decodeFile(bytes);
-      if (currentText !== before) return false;
-      if (isFormat1(before) && !isFormat1(text)) backUpFormat1(file);
-      if (bytes === null) writeAtomically(file, text);
-      else rewriteFile(file, text);
-      return true;
-    });
+    return withLockFile(unlessMissing(() => realpathSync(path)) ?? path, staleAfter, save);
   } catch (error) {
     if (error instanceof UsageProblem) throw error;
     throw new ConfigUnchanged(
@@ -145,27 +136,49 @@ export const replaceConfig = (
   }
 };
 
-type Clusters = Readonly<Record<string, unknown>>;
+/**
+ * Replaces a config file by a person's text. Returns false and writes nothing if the file no longer equals `before`
+ * (null: no file). Throws UsageProblem, also if the text is no valid config.
+ */
+export const replaceConfig = (
+  path: string,
+  text: string,
+  before: string | null,
+  staleAfter?: number,
+): boolean => {
+  const config = parseConfig(text, path);
+  const save = (): boolean => {
+    const bytes = readConfigFile(path);
+    if ((bytes && decodeFile(bytes)) !== before) return false;
+    storeConfig(path, config, text);
+    return true;
+  };
+  return saving(path, save, staleAfter);
+};
+
+type Clusters = UncheckedConfig['clusters'];
 
 /**
- * Applies `change` to the clusters of the config file, again if somebody else wrote to it meanwhile. Valid entries get
- * the current format, and wrong ones stay as they were written.
+ * Applies `change` to the clusters of the config file. Valid entries get the current format, and wrong ones stay as
+ * they were written.
  */
 const changeClusters = (path: string, change: (clusters: Clusters) => Clusters): void => {
-  while (true) {
-    const bytes = readConfigFile(path);
-    const text = bytes && decodeConfig(bytes, path);
-    const stored = text === null ? {} : parseUncheckedConfig(text, path).clusters;
+  const changedConfig = (): UncheckedConfig | null => {
     const before = Object.fromEntries(
-      Object.entries(stored).map(([name, written]) => {
+      Object.entries(readConfig(path, savedConfigLimit)?.clusters ?? {}).map(([name, written]) => {
         const entry = checkEntry(name, written, path);
         return [name, entry.problem === undefined ? entry.config : written];
       }),
     );
     const clusters = change(before);
-    if (JSON.stringify(clusters) === JSON.stringify(before)) return;
-    if (replaceConfig(path, `${JSON.stringify({ schema: 1, clusters }, null, 2)}\n`, text)) return;
-  }
+    return JSON.stringify(clusters) === JSON.stringify(before) ? null : { schema: 1, clusters };
+  };
+  // What is refused or changes nothing needs no lock, and so no right to write.
+  if (changedConfig() === null) return;
+  saving(path, () => {
+    const config = changedConfig();
+    if (config) storeConfig(path, config);
+  });
 };
 
 /** Changes the hosts of one cluster of the config file. Throws UsageProblem if its entry is gone or wrong. */
@@ -218,7 +231,7 @@ export const addCluster = (name: string, cluster: ClusterConfig, file?: string, 
   const path = file === undefined ? configPath() : resolve(file);
   let freeName = name;
   changeClusters(path, (taken) => {
-    // This function runs again if somebody else has written to the file meanwhile.
+    // This function runs again under the lock.
     freeName = name;
     if (numberIfTaken)
       for (let next = 2; Object.hasOwn(taken, freeName); next++) freeName = `${name}-${next}`;

@@ -1,4 +1,4 @@
-import { decodeFile, detectUtf16 } from '../base/text/bytes.ts';
+import { decodeFile } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import type { SiteUnit } from '../host/inventory.ts';
 import { fileLimits, formatLimit } from '../input/limits.ts';
@@ -27,8 +27,7 @@ export const readSiteUnit = (given: string): SiteUnit => {
   const shown = clean(path, 200);
   let text: string;
   try {
-    const bytes = readBytes(path, fileLimits.unit);
-    text = detectUtf16(bytes) === null ? bytes.toString() : decodeFile(bytes);
+    text = decodeFile(readBytes(path, fileLimits.unit));
   } catch (error) {
     throw new RangeError(`${shown} cannot be read: ${describeFileError(error)}`);
   }

@@ -6,18 +6,7 @@ import { describeFileError, readBytes, systemErrorCode } from '../input/read-fil
 import { parseSnapshot, type Snapshot, snapshotText } from '../snapshot/format.ts';
 import { writeAtomically } from './files.ts';
 
-/** The kinds of archives that are recognised, but not unpacked here. */
-const archives = [
-  { name: 'zip', offset: 0, signature: 'PK\x03\x04' },
-  { name: 'xz', offset: 0, signature: '\xfd7zXZ' },
-  { name: 'bzip2', offset: 0, signature: 'BZh' },
-  { name: 'zstd', offset: 0, signature: '\x28\xb5\x2f\xfd' },
-  { name: '7z', offset: 0, signature: '7z\xbc\xaf' },
-  { name: 'tar', offset: 257, signature: 'ustar' },
-];
-
-const hasSignature = (bytes: Buffer, at: number, signature: string): boolean =>
-  bytes.toString('latin1', at, at + signature.length) === signature;
+const GZIP_SIGNATURE = '1f8b';
 
 const gunzip = (bytes: Buffer): Buffer => {
   try {
@@ -36,10 +25,7 @@ const gunzip = (bytes: Buffer): Buffer => {
  * Markdown fence.
  */
 export const unwrapJson = (stored: Buffer): string => {
-  const bytes = hasSignature(stored, 0, '\x1f\x8b') ? gunzip(stored) : stored;
-  const archive = archives.find(({ offset, signature }) => hasSignature(bytes, offset, signature));
-  if (archive !== undefined) throw new Error(`it is a ${archive.name} archive. Unpack it first`);
-  const text = decodeFile(bytes);
+  const text = decodeFile(stored.toString('hex', 0, 2) === GZIP_SIGNATURE ? gunzip(stored) : stored);
   // No line of JSON begins with a fence.
   const [, fenced] = text.split(/^(?:```|~~~).*$/m, 2);
   return fenced ?? text;

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
-import { encodeLossless } from '../base/text/bytes.ts';
+import { decodeLossless, encodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { parseRelease, type Release } from '../host/release.ts';
 import { fileLimits } from '../input/limits.ts';
 import { describeFileError, readBytes, systemErrorCode } from '../input/read-file.ts';
-import { decodeExactly } from './files.ts';
 
 const noScript = (name: string, why: string) =>
   new UsageProblem(`${name} is not a weave script: ${why}. Nothing was changed.`);
@@ -38,11 +37,10 @@ const readScriptFile = (path: string): Uint8Array => {
 };
 
 /**
- * Reads a local weave script to upgrade to, and identifies its release. UTF-16, a byte order mark and CR LF line ends
- * are converted, since no shell would run such a script. Throws UsageProblem if the file is unreadable or not a weave
- * script.
+ * Reads a local weave script to upgrade to, and identifies its release. The hosts get its bytes, but for a byte order
+ * mark and the CR of line ends, which no shell would run. Throws UsageProblem if it is unreadable or no weave script.
  */
 export const readWeaveScript = (path: string): { release: Release; path: string; text: Secret } => {
-  const text = decodeExactly(readScriptFile(path)).replace(/^\ufeff|\r(?=\n)/g, '');
+  const text = decodeLossless(readScriptFile(path)).replace(/^\ufeff|\r(?=\n)/g, '');
   return { release: parseScriptRelease(text, path), path: clean(path, 200), text: new Secret(text) };
 };

@@ -1,3 +1,5 @@
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+
 /**
  * A byte that is not valid UTF-8 is decoded as the lone surrogate U+DC00 plus its value. Valid text never has these.
  */
@@ -44,17 +46,5 @@ export const encodeLossless = (text: string): Uint8Array => {
   return Uint8Array.from(bytes);
 };
 
-/**
- * Detects UTF-16 by its byte order mark, or by a zero in one of the first two bytes. Returns null for any other file.
- */
-export const detectUtf16 = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  if (first === 0xfe && second === 0xff) return 'utf-16be';
-  if (first !== 0 && second === 0) return 'utf-16le';
-  if (first === 0 && second !== 0) return 'utf-16be';
-  return null;
-};
-
-/** Decodes a file in UTF-8, or in the UTF-16 of Windows programs, and drops its byte order mark. */
-export const decodeFile = (bytes: Uint8Array): string =>
-  new TextDecoder(detectUtf16(bytes) ?? 'utf-8').decode(bytes);
+/** Decodes a local file as its byte order mark says, and otherwise as UTF-8. Invalid bytes become U+FFFD. */
+export const decodeFile = (bytes: Uint8Array): string => legacyHookDecode(bytes);

@@ -115,9 +115,9 @@ describe('a config with', () => {
     [
       'a comma too many',
       '{"schema": 1,\n "clusters": {},\n}',
-      'not valid JSON: line 2, column 16: JSON allows no comma after the last entry.',
+      'not valid JSON: line 3, column 1: a name in double quotes is expected here, and JSON allows no comma after the last entry.',
     ],
-    ['nothing in it', '', 'not valid JSON: line 1, column 1: the file is empty.'],
+    ['nothing in it', '', 'not valid JSON: line 1, column 1: the file ends before the JSON is complete.'],
   ])('%s', async (_, text, why) => {
     const said = await refused(text);
     expect(said).toContain(`weave-console: ${folder}/config.json: `);
@@ -129,12 +129,12 @@ describe('a config with', () => {
     [
       'both peers and hosts',
       JSON.stringify({ schema: 1, clusters: { a: { ...one, peers: one.hosts } } }),
-      'clusters.a.peers: can\'t stand beside "hosts"',
+      'clusters.a.peers: is not a setting',
     ],
     [
       'a spare that is a peer',
       JSON.stringify({ schema: 1, clusters: { a: { peers: one.hosts, spares: one.hosts } } }),
-      'clusters.a.spares[0].address: ',
+      '10.0.0.11 is listed twice',
     ],
     ['a later format', '{"schema": 2, "sites": {}}', 'config.json: schema is 2: a newer weave-console wrote'],
     ['no cluster in it', '{"schema": 1, "clusters": {}}', 'To add one: weave-console config add'],

@@ -256,9 +256,10 @@ describe('replaceConfig', () => {
     const link = join(folder, 'link.json');
     symlinkSync(real, link);
     chmodSync(real, 0o640);
-    expect(replaceConfig(link, 'new', 'old')).toBe(false);
-    expect(replaceConfig(link, 'new', '{}')).toBe(true);
-    expect([readFileSync(real, 'utf8'), statSync(real).mode & 0o777]).toEqual(['new', 0o640]);
-    expect(readdirSync(folder).filter((name) => /\.(new|lock)$/.test(name))).toEqual([]);
+    const text = config({ hosts: hosts('a') });
+    expect(replaceConfig(link, text, 'old')).toBe(false);
+    expect(replaceConfig(link, text, '{}')).toBe(true);
+    expect([readFileSync(real, 'utf8'), statSync(real).mode & 0o777]).toEqual([text, 0o640]);
+    expect(readdirSync(folder).filter((name) => /\.(tmp-.*|lock)$/.test(name))).toEqual([]);
   });
 });

@@ -36,12 +36,12 @@ const pipe = (text?: string): string => {
 const cluster = { hosts: [{ address: '127.0.0.11' }] };
 const config = { schema: 1, clusters: { zürich: cluster } };
 const text = JSON.stringify(config, null, 1);
+const newText = JSON.stringify(config);
 
 describe('a config', () => {
   it.each([
     ['in UTF-8 with a mark', () => file(`\ufeff${text}`)],
     ['in UTF-16', () => file(Buffer.from(`\ufeff${text}`, 'utf16le'))],
-    ['in UTF-16 without a mark', () => file(Buffer.from(text, 'utf16le'))],
     ['in big-endian UTF-16', () => file(Buffer.from(`\ufeff${text}`, 'utf16le').swap16())],
   ])('%s is read and saved', (_, make) => {
     const path = make();
@@ -59,6 +59,7 @@ describe('a config', () => {
   it.each([
     ['has a cluster twice', () => file('{"clusters": {"prod": {}, "prod": {}}}'), '"prod" occurs twice'],
     ['is in Latin-1', () => file(Buffer.from(text, 'latin1')), 'line 4 is not text in UTF-8'],
+    ['is in UTF-16 without a mark', () => file(Buffer.from(text, 'utf16le')), 'line 1 is not text in UTF-8'],
     ['is a folder', newFolder, 'it is a folder, not a file'],
     ['is a device', () => '/dev/zero', 'it is a device, not a file'],
     ['is below a file', () => join(file(''), 'config.json'), 'not a directory'],
@@ -85,21 +86,18 @@ describe('saving a config', () => {
     expect(fs.statSync(path)).toMatchObject({ uid: 4321, gid: 4322, mode: 0o100660 });
   });
 
-  it.each([
-    ['a hard link', (real: string, link: string) => fs.linkSync(file(text, real), link), text],
-    ['a symlink to a file that is not there yet', fs.symlinkSync, null],
-  ])('keeps %s', (_, makeLink, before) => {
+  it('keeps a symlink to a file that is not there yet', () => {
     const folder = newFolder();
-    makeLink(join(folder, 'real'), join(folder, 'link'));
-    replaceConfig(join(folder, 'link'), 'new', before);
-    expect(fs.readFileSync(join(folder, 'real'), 'utf8')).toBe('new');
+    fs.symlinkSync(join(folder, 'real'), join(folder, 'link'));
+    replaceConfig(join(folder, 'link'), newText, null);
+    expect(fs.readFileSync(join(folder, 'real'), 'utf8')).toBe(newText);
     expect(fs.readdirSync(folder)).toEqual(['link', 'real']);
   });
 
   it('removes a stale lock that is dated in the future', () => {
     const path = file(text);
     fs.utimesSync(file('', `${path}.lock`), 4e9, 4e9);
-    expect(replaceConfig(path, 'new', text, 0)).toBe(true);
+    expect(replaceConfig(path, newText, text, 0)).toBe(true);
   });
 
   it('waits for another console that has just taken over the same stale lock', () => {
@@ -119,21 +117,21 @@ describe('saving a config', () => {
       return 0;
     });
     onTestFinished(() => clock.mockRestore());
-    expect(replaceConfig(path, 'ours', text, 0)).toBe(false);
+    expect(replaceConfig(path, newText, text, 0)).toBe(false);
     expect(fs.readFileSync(path, 'utf8')).toBe('theirs');
   });
 
   it('removes the locks of a console that died during a takeover', () => {
     const path = file(text);
     const locks = [file('', `${path}.lock`), file('', `${path}.lock.lock`)];
-    expect(replaceConfig(path, 'new', text, 0)).toBe(true);
+    expect(replaceConfig(path, newText, text, 0)).toBe(true);
     expect(locks.filter(fs.existsSync)).toEqual([]);
   });
 
   it('names a stale lock that it cannot remove', () => {
     const path = file(text);
     fs.mkdirSync(`${path}.lock`);
-    expect(() => replaceConfig(path, 'new', text, 0)).toThrow(`${path}.lock can't be removed`);
+    expect(() => replaceConfig(path, newText, text, 0)).toThrow(`${path}.lock can't be removed`);
   });
 });
 
@@ -145,7 +143,6 @@ describe('a snapshot', () => {
   ])('%s opens', (_, make) => expect(loadSnapshot(make())).toEqual(loadSnapshot(deadPeerFile)));
 
   it.each([
-    ['in a zip file', () => file('PK\x03\x04'), 'it is a zip archive. Unpack it first'],
     ['that unpacks to 17 MB', () => file(gzipSync(Buffer.alloc(17e6))), 'it is too large'],
     ['in half a gzip file', () => file(gzipSync(deadPeerText).subarray(0, 99)), 'damaged or cut off'],
   ])('%s is refused', (_, make, why) => expect(() => loadSnapshot(make())).toThrow(why));

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { chosenPassword } from '../../../source/change/procedures/params/password-input.ts';
 import { passwordSource } from '../../../source/disk/password.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-password-'));
@@ -17,6 +18,12 @@ it.each([
 ])('a password file that was saved %s gives the password', (_, bytes) => {
   writeFileSync(join(folder, 'file'), bytes);
   expect(passwordSource.readFile(join(folder, 'file')).reveal()).toBe(PASSWORD);
+});
+
+it('a password file in Latin-1 is refused, since its bytes would be lost', () => {
+  const passwordFile = join(folder, 'latin-1');
+  writeFileSync(passwordFile, PASSWORD, 'latin1');
+  expect(() => chosenPassword({ passwordFile }, passwordSource)).toThrow('is not UTF-8 text');
 });
 
 it('the error for a missing file does not repeat its name, which may be the password', () =>

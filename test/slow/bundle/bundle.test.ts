@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import stringWidth from 'string-width';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -31,6 +31,30 @@ it('caches code that the next start accepts', () => {
     return statSync(file).mtimeMs;
   };
   expect(start()).toBe(start());
+});
+
+it('keeps the old config if only a part of the new one fits on the disk', () => {
+  const config = `${path}/full.json`;
+  const add = (name: string, hosts: string) => [
+    `${path}/cli.js`,
+    'config',
+    'add',
+    name,
+    '--hosts',
+    hosts,
+    '--config',
+    config,
+  ];
+  node(...add('small', '127.0.0.2'));
+  const before = readFileSync(config, 'utf8');
+  const hosts = Array.from({ length: 100 }, (_, at) => `127.0.1.${at}`).join();
+  // No file may grow beyond 1 KiB.
+  const limited = ['-c', 'ulimit -f 1; exec "$@"', 'bash', process.execPath, ...add('large', hosts)];
+  const { stderr } = spawnSync('bash', limited, { encoding: 'utf8', env: { HOME: path } });
+  expect([readFileSync(config, 'utf8'), stderr]).toEqual([
+    before,
+    expect.stringContaining("can't be written"),
+  ]);
 });
 
 describe('the patched string-width', () => {

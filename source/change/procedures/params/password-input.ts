@@ -17,7 +17,7 @@ const requireUsable = (password: Secret): Secret => {
   if (text.trim() === '') throw refuse('is empty, which would turn encryption off');
   if (/[\r\n]/.test(text)) throw refuse('has more than one line');
   if (text.length > MAX_LENGTH) throw refuse(`has more than ${MAX_LENGTH} characters`);
-  if (!text.isWellFormed() || clean(text) !== text)
+  if (text.includes('\ufffd') || clean(text) !== text)
     throw refuse('has control characters, or is not UTF-8 text');
   return password;
 };
