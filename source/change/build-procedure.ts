@@ -19,12 +19,13 @@ import {
   takesNewHosts,
 } from './procedure.ts';
 import type { SavedState } from './saved-state.ts';
+import { withRequiredHosts } from './steps/builders.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { withObserverCheck } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
 import { startsAfterChange } from './steps/start-after-change.ts';
-import { commandOf, hostAddresses, requireHost, type Step, withRequiredHosts } from './steps/step.ts';
+import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
 import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 import { stepsOfChecklist } from './turn/checklist.ts';

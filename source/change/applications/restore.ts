@@ -15,7 +15,8 @@ import { isRebooted, lockHeldOnAll } from '../checks/service/service.ts';
 import { plannedHosts } from '../hooks/state.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
-import { hostAddresses, requireHost, type Step, step } from '../steps/step.ts';
+import { step } from '../steps/builders.ts';
+import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import {
   type AddedName,

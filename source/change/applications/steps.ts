@@ -1,7 +1,8 @@
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { changeState, type SavedState, saveEach } from '../saved-state.ts';
-import { alsoChecking, alsoReading, alsoSaving, hostAddresses, type Step, stepHosts } from '../steps/step.ts';
+import { alsoChecking, alsoReading, alsoSaving } from '../steps/builders.ts';
+import { hostAddresses, type Step, stepHosts } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,

@@ -10,12 +10,8 @@ import {
   alsoSaving,
   alsoSavingBefore,
   alsoSavingBeforeDrain,
-  hostAddresses,
-  type Step,
-  startsWeave,
-  stepHosts,
-  trafficOf,
-} from '../steps/step.ts';
+} from '../steps/builders.ts';
+import { hostAddresses, type Step, startsWeave, stepHosts, trafficOf } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,

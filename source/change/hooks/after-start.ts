@@ -9,7 +9,8 @@ import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import { type CommandAction, commandAction, parallelAction } from '../steps/action.ts';
-import { hostAddresses, requireHost, type Step, step, waitUpTo } from '../steps/step.ts';
+import { step, waitUpTo } from '../steps/builders.ts';
+import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,

@@ -19,10 +19,8 @@ import {
   type HostOutcome,
   withShownCommands,
 } from '../steps/action.ts';
+import { alsoChecking, alsoSaving, alsoSavingBefore } from '../steps/builders.ts';
 import {
-  alsoChecking,
-  alsoSaving,
-  alsoSavingBefore,
   commandOf,
   isAlreadyDone,
   receivingHosts,

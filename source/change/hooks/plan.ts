@@ -1,5 +1,6 @@
 import type { HostAddress } from '../../host/inventory.ts';
-import { alsoChecking, alsoSaving, hostAddresses, type Step } from '../steps/step.ts';
+import { alsoChecking, alsoSaving } from '../steps/builders.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import { type ChangeScope, hostsOfTurns, startOf, takesPeerOut } from '../steps/turn.ts';
 import { captureHooks, type HookHosts } from './state.ts';
 import { hookWarnings } from './warnings.ts';

@@ -2,10 +2,11 @@ import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { joinCluster } from '../steps/join.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
 import { updatePeerLists } from '../steps/peer-lists.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { joinParams } from './params/cluster-address.ts';
 
 /**

@@ -68,21 +68,13 @@ import { scriptWorks, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
+import { asBatch, checkStep, finalCheck, preCheck, step } from '../steps/builders.ts';
 import { copyEnvironmentFileStep } from '../steps/files.ts';
 import { installWeave } from '../steps/install-weave.ts';
 import { entriesForCreation } from '../steps/peer-entries.ts';
 import { primeStep } from '../steps/prime.ts';
 import { startWeaveFields } from '../steps/restart.ts';
-import {
-  asBatch,
-  checkStep,
-  finalCheck,
-  hostAddresses,
-  preCheck,
-  requireHost,
-  type Step,
-  step,
-} from '../steps/step.ts';
+import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import { undoByHand } from '../steps/undo.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';

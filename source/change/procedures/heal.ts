@@ -28,18 +28,11 @@ import { lockHeldOn, managedBySystemd, unitRuns, weaveStopped } from '../checks/
 import { willStart, willStillStart } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
+import { checkStep, finalCheck, perPeerFields, preCheck } from '../steps/builders.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
 import { comesBackAfterWipe, joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
 import { stopStep } from '../steps/restart.ts';
-import {
-  checkStep,
-  finalCheck,
-  hostAddresses,
-  perPeerFields,
-  preCheck,
-  requireHost,
-  type Step,
-} from '../steps/step.ts';
+import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
 
 // In a split cluster, several groups of peers ("sides") have each divided the IP range among themselves, and refuse

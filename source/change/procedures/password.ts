@@ -22,6 +22,7 @@ import { exceptPresentSettings } from '../checks/service/start.ts';
 import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { restartTogether } from '../steps/restart-together.ts';
 import {
@@ -31,7 +32,7 @@ import {
   undoByRollback,
   whenToRollBack,
 } from '../steps/settings-rollback.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { type NewPassword, passwordParams } from './params/password.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 

@@ -16,8 +16,9 @@ import {
 import { checkRule } from '../checks/reports.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { allocatedWhereLinked, primeStep, warnOfCutOffPeers } from '../steps/prime.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 
 // `weave prime` makes the peers of a new cluster agree on the ring, which divides the IP range among them. Weave
 // derives the quorum for this from PEERS, so a wrong list can lead to two separate rings.

@@ -10,6 +10,7 @@ import { fullMesh } from '../checks/network/links.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { removalState } from '../saved-state.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { retireFilesSteps } from '../steps/retire.ts';
@@ -20,7 +21,7 @@ import {
   confirmDeadStep,
   rmpeerStep,
 } from '../steps/rmpeer.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { peerNameChoice, removeDeadParams } from './params/peer-name.ts';
 
 // The `remove-dead` command. A dead peer can't hand over the IP addresses that it owns, so another peer takes them with

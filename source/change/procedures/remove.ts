@@ -12,10 +12,11 @@ import { savePeerListWithout } from '../checks/membership/removal-lists.ts';
 import { unitDisabled } from '../checks/service/service.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { retireFilesSteps } from '../steps/retire.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 
 /** Builds the steps that remove the last peer. No other can verify the result, so the host itself must show it. */

@@ -7,12 +7,13 @@ import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { majorityAnswers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { joinCluster } from '../steps/join.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { peerNameChoice, replaceParams } from './params/peer-name.ts';
 

@@ -49,6 +49,7 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
+import { finalCheck, perPeerFields, preCheck, step } from '../steps/builders.ts';
 import {
   comesBackAfterWipe,
   joinAfterWipeChecks,
@@ -58,7 +59,7 @@ import {
 } from '../steps/reset.ts';
 import { stopStep } from '../steps/restart.ts';
 import { retireFilesSteps } from '../steps/retire.ts';
-import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 

@@ -1,5 +1,5 @@
 import { defineProcedure } from '../procedure.ts';
-import { finalCheck, preCheck } from '../steps/step.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
 import { rollingRestart } from './rolling-restart.ts';

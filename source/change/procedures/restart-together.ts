@@ -5,8 +5,9 @@ import { passwordInUse } from '../checks/config/password.ts';
 import { checkRule } from '../checks/reports.ts';
 import { warn } from '../checks/result.ts';
 import { defineProcedure } from '../procedure.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { restartTogether } from '../steps/restart-together.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 
 /** Restarts all peers at the same time, for files with which a peer could not rejoin the others alone. */

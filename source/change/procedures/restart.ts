@@ -34,8 +34,9 @@ import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/ser
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { comeBackChecks, restartTurn } from '../steps/restart.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { maintenanceChoice, restartParams } from './params/restart.ts';
 import { restartWarnings } from './rolling-restart.ts';

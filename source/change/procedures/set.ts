@@ -21,6 +21,7 @@ import { checkRule } from '../checks/reports.ts';
 import { exceptPresentSettings } from '../checks/service/start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
+import { finalCheck, preCheck } from '../steps/builders.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, currentMtu, mtuTurns, setMtuStep } from '../steps/mtu.ts';
 import { restartTogether } from '../steps/restart-together.ts';
@@ -31,7 +32,7 @@ import {
   undoByRollback,
   whenToRollBack,
 } from '../steps/settings-rollback.ts';
-import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
+import { commandOf, hostAddresses, type Step } from '../steps/step.ts';
 import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
 import { rollingRestart } from './rolling-restart.ts';

@@ -25,18 +25,11 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
+import { finalCheck, perPeerFields, preCheck, step, withRequiredHosts } from '../steps/builders.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
 import { captureUnadoptedPeers, finishAdoptionSteps, guardReturnedPeer } from '../steps/missed-adoption.ts';
 import { captureOutdatedMarks, deleteOutdatedMarksSteps } from '../steps/outdated-marks.ts';
-import {
-  finalCheck,
-  hostAddresses,
-  perPeerFields,
-  preCheck,
-  type Step,
-  step,
-  withRequiredHosts,
-} from '../steps/step.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 import { captureTargetChanges, updateTargetsSteps } from '../steps/update-targets.ts';

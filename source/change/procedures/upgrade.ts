@@ -50,6 +50,7 @@ import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
+import { finalCheck, preCheck, step } from '../steps/builders.ts';
 import {
   captureBeforeRestarts,
   comeBackChecks,
@@ -60,7 +61,7 @@ import {
   stopStep,
   strictHealthChecks,
 } from '../steps/restart.ts';
-import { finalCheck, hostAddresses, preCheck, type Step, step } from '../steps/step.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
 import { nothingToUndo, undoByHand } from '../steps/undo.ts';
 import type { UpgradeTarget } from '../steps/upgrade-supply.ts';

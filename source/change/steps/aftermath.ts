@@ -5,7 +5,8 @@ import { findAffected, findUnserved } from '../affected/affected.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { pinnedContainers } from '../checks/network/relocation.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
-import { alsoReading, alsoSaving, type Step } from './step.ts';
+import { alsoReading, alsoSaving } from './builders.ts';
+import type { Step } from './step.ts';
 
 // What the removal of a peer leaves to a person: names in use that nobody serves, and fixed addresses that can move now.
 

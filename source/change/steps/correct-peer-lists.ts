@@ -9,8 +9,9 @@ import { hostCheck, hostPeerList, lookUpHost, resolvePeerList } from '../checks/
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { peerListEditable } from '../checks/membership/peer-lists.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
+import { perPeerFields, step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
-import { perPeerFields, type Step, step } from './step.ts';
+import type { Step } from './step.ts';
 
 // Steps that repair PEERS. `heal` adds the members that a list lacks, and `move` replaces the old address of a host.
 

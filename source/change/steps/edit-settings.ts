@@ -7,8 +7,9 @@ import { fileWritten } from '../checks/config/copied-files.ts';
 import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { whyNotEditable } from '../checks/membership/peer-lists.ts';
+import { step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
-import { hostAddresses, type Step, step } from './step.ts';
+import { hostAddresses, type Step } from './step.ts';
 
 // Steps that edit variables in a peer's environment files, as `set` and `password` do, and steps that restore those
 // files from their backups in a rollback. None of them restarts weave, which reads the files only when it starts.

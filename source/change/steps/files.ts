@@ -29,7 +29,8 @@ import { keepsOwnIdentity } from '../checks/config/copied-identity.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { type CommandAction, commandAction } from './action.ts';
-import { type Step, step } from './step.ts';
+import { step } from './builders.ts';
+import type { Step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands, undoByHand } from './undo.ts';
 
 // The steps that write or copy an environment file, from which weave's systemd unit gets its settings and its

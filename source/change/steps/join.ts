@@ -32,12 +32,13 @@ import { checkRule } from '../checks/reports.ts';
 import { scriptsInUse } from '../checks/service/installation.ts';
 import { unitRuns } from '../checks/service/service.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
+import { asBatch } from './builders.ts';
 import { installWeave } from './install-weave.ts';
 import { configureNewHostSteps, type NewHost, newHostStarts, newHostTurn } from './new-host.ts';
 import type { AddressChoice } from './peer-entries.ts';
 import { entriesForJoining } from './peer-entries.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
-import { asBatch, hostAddresses, requireHost, type Step } from './step.ts';
+import { hostAddresses, requireHost, type Step } from './step.ts';
 import type { Turn } from './turn.ts';
 
 // New hosts join a cluster by getting weave and a copy of one member's unit and environment files, and then starting.

@@ -10,7 +10,8 @@ import { inconclusive } from '../checks/result.ts';
 import { captureBootId, hasRebooted, isRebooted, stoppedBeforeReboot } from '../checks/service/service.ts';
 import { savedDockerUpdateNotice } from '../checks/service/start.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
-import { commandOf, isAlreadyDone, type Step, step, waitUpTo } from './step.ts';
+import { step, waitUpTo } from './builders.ts';
+import { commandOf, isAlreadyDone, type Step } from './step.ts';
 import type { Turn } from './turn.ts';
 import { nothingToUndo } from './undo.ts';
 

@@ -11,8 +11,9 @@ import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { parallelAction } from './action.ts';
+import { step } from './builders.ts';
 import { restartTogetherStep } from './restart-together.ts';
-import { hostAddresses, type Step, type StepFields, step } from './step.ts';
+import { hostAddresses, type Step, type StepFields } from './step.ts';
 import type { Turn } from './turn.ts';
 
 // Steps and checks for a change of the MTU, the largest packet size on the weave network. Weave takes the MTU from its

@@ -14,10 +14,11 @@ import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../c
 import { linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
 import { scriptWorks, willStillStart } from '../checks/service/start.ts';
+import { step } from './builders.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from './files.ts';
 import { primeStep } from './prime.ts';
 import { startWeaveFields } from './restart.ts';
-import { type Step, step } from './step.ts';
+import type { Step } from './step.ts';
 import type { Turn } from './turn.ts';
 import { undoByHand } from './undo.ts';
 import { copyUnitSteps, installUnitStep } from './unit.ts';

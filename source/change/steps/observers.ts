@@ -6,7 +6,8 @@ import { check } from '../checks/check.ts';
 import { isSeen, lookUpHost } from '../checks/host-lookup.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import { alsoChecking, commandOf, type Step } from './step.ts';
+import { alsoChecking } from './builders.ts';
+import { commandOf, type Step } from './step.ts';
 
 // A change of all peers leaves the observers out.
 

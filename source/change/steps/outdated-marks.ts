@@ -7,7 +7,8 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { namesUnmarked } from '../checks/membership/tombstones.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { perPeerFields, type Step, step } from './step.ts';
+import { perPeerFields, step } from './builders.ts';
+import type { Step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // The mark of a removal stays if its host joins again by hand, or while a peer is away. `sync` deletes it.

@@ -24,8 +24,9 @@ import type { TargetedInput } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
+import { asBatch, perPeerFields, step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
-import { asBatch, hostAddresses, perPeerFields, type Step, step } from './step.ts';
+import { hostAddresses, type Step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
 // A peer knows the others in two ways. PEERS, in its environment file, counts at the next start of weave. The "targets"

@@ -13,7 +13,8 @@ import { weaveAnswers } from '../checks/membership/peers.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
 import { inconclusive, warn } from '../checks/result.ts';
 import { commandAction } from './action.ts';
-import { type Progress, type Step, step, waitUpTo } from './step.ts';
+import { step, waitUpTo } from './builders.ts';
+import type { Progress, Step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves.

@@ -3,15 +3,8 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import { type Check, type ExtraFact, type HostRead, readsOn } from '../checks/check.ts';
-import {
-  alsoReading,
-  commandOf,
-  FINAL_CHECK_ID,
-  maintenanceOf,
-  type Step,
-  stepHosts,
-  trafficOf,
-} from './step.ts';
+import { alsoReading } from './builders.ts';
+import { commandOf, FINAL_CHECK_ID, maintenanceOf, type Step, stepHosts, trafficOf } from './step.ts';
 
 // Works out what to fetch from the hosts before a step's checks run. Steps and checks declare their needs as
 // `HostRead`s. Each names a host, whose usual facts are then fetched by the probe script, and may add:

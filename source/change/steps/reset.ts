@@ -13,8 +13,9 @@ import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { lockHeldOn, unitRuns } from '../checks/service/service.ts';
 import { willStillStart } from '../checks/service/start.ts';
 import { commandAction } from './action.ts';
+import { step, waitUpTo } from './builders.ts';
 import { joinChecks, type Restart, startAndRejoinStep, startWeaveFields } from './restart.ts';
-import { type Step, type StepFields, step, waitUpTo } from './step.ts';
+import type { Step, StepFields } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
 // The steps that reset a peer: wipe weave's data on its host, then start weave so that it joins the others afresh.

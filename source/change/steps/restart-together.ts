@@ -43,8 +43,9 @@ import {
 } from '../checks/service/together.ts';
 import { symptomId } from '../checks/symptoms.ts';
 import { parallelAction } from './action.ts';
+import { step } from './builders.ts';
 import { captureBeforeRestarts, comeBackChecks } from './restart.ts';
-import { hostAddresses, type Step, step } from './step.ts';
+import { hostAddresses, type Step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // Restarts weave on several peers at the same time. That is needed for a setting that all peers must share, such as the

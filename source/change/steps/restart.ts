@@ -46,8 +46,9 @@ import { scriptWorks, startFailureReason, willStillStart } from '../checks/servi
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
+import { step, waitUpTo } from './builders.ts';
 import { maintenanceTurn } from './maintenance.ts';
-import { type Step, type StepFields, step, WORK_STEP_ID, waitUpTo } from './step.ts';
+import { type Step, type StepFields, WORK_STEP_ID } from './step.ts';
 import { mapTurn, type Turn } from './turn.ts';
 import { nothingToUndo, undoByHand } from './undo.ts';
 

@@ -25,8 +25,9 @@ import { mergeIssues } from '../checks/merge-results.ts';
 import { inconclusive, warn } from '../checks/result.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { type CommandAction, commandAction } from './action.ts';
+import { step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
-import { type Step, type StepFields, step } from './step.ts';
+import type { Step, StepFields } from './step.ts';
 import { undoByHand } from './undo.ts';
 import { unitFileEdit } from './unit.ts';
 

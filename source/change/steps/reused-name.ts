@@ -8,7 +8,8 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { removedNameUnmarked } from '../checks/membership/tombstones.ts';
 import { defineState, flagField, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { perPeerFields, type Step, step } from './step.ts';
+import { perPeerFields, step } from './builders.ts';
+import type { Step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // Handles a replacement host that gets the peer name of the dead peer, because it has the same machine id or --name.

@@ -33,7 +33,8 @@ import { unitDisabled } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, removalState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
-import { checkStep, hostAddresses, perPeerFields, type Step, step, waitUpTo } from './step.ts';
+import { checkStep, perPeerFields, step, waitUpTo } from './builders.ts';
+import { hostAddresses, type Step } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
 // Removes a dead peer. The operator confirms its death, each remaining peer gets a "tombstone" (a line in a file

@@ -11,10 +11,11 @@ import { bridgeFits } from '../checks/service/bridge.ts';
 import { startFailureReason } from '../checks/service/start.ts';
 import { captureStarts, wasStartedSince } from '../checks/service/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
+import { finalCheck } from './builders.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
 import { mtuTurns, setMtuStep } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
-import { finalCheck, hostAddresses, type Step } from './step.ts';
+import { hostAddresses, type Step } from './step.ts';
 import type { ChecklistItem } from './turn.ts';
 import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 

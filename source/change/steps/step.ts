@@ -1,4 +1,4 @@
-import { hostRef, type Message } from '../../base/text/message.ts';
+import type { Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Check, CheckContext, HostRead } from '../checks/check.ts';
@@ -6,10 +6,10 @@ import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { allPass } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { Action, CommandAction, HostCommand } from './action.ts';
-import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
+import type { Action, HostCommand } from './action.ts';
+import { type Undo, undoByHand } from './undo.ts';
 
-// Defines `Step`, with the helpers that build and query steps. A change to the cluster, such as adding a peer, is a
+// Defines `Step`, and what can be asked of one. `builders.ts` makes them. A change to the cluster, such as adding a peer, is a
 // list of steps that a "procedure" builds and `engine/` runs. The first is the pre-check, and the last the final check.
 // A `context` is the latest known state of the hosts.
 
@@ -24,7 +24,7 @@ export type Progress = {
 };
 
 /** How a step waits for its postconditions after its action. */
-type Wait = {
+export type Wait = {
   /** How long the postconditions may take to pass, in ms. `Infinity` means no limit. */
   readonly timeout: Millis;
   /** How long the postconditions must keep passing, in ms. */
@@ -45,9 +45,6 @@ export type Expected = { readonly hosts: readonly HostAddress[]; readonly answer
 
 /** The steps that a host runs as one job. `steps` has their ids: first is the stop of weave, or its start. */
 export type Job = { readonly change: string; readonly steps: readonly string[]; readonly start: string };
-
-/** Returns a wait of at most `timeout` ms. By default it ends as soon as the postconditions pass. */
-export const waitUpTo = (timeout: Millis, more?: Partial<Wait>): Wait => ({ timeout, stableFor: 0, ...more });
 
 /**
  * One step of a procedure, as data. The engine checks its preconditions, has the operator confirm it, performs its
@@ -251,104 +248,13 @@ export const requireHost = (hosts: readonly HostConfig[], id: HostAddress): Host
   return host;
 };
 
-/** Builds a step. By default it has no checks, is confirmed by a key, and waits up to 20 seconds for its result. */
-export const step = (given: StepFields<'id' | 'title' | 'why' | 'on' | 'action' | 'undo'>): Step => ({
-  preconditions: [],
-  postconditions: [],
-  wait: waitUpTo(20_000),
-  ...given,
-});
-
-/** Returns the step with `more` added to what it saves. */
-export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => ({
-  ...step,
-  saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
-});
-
-const withMoreSaved = <Sent extends Pick<CommandAction, 'saveBefore'>>(
-  sent: Sent,
-  more: NonNullable<Step['saveState']>,
-): Sent => ({
-  ...sent,
-  saveBefore: (context: CheckContext) => ({ ...sent.saveBefore?.(context), ...more(context) }),
-});
-
-/** Returns the step with `more` added to what it saves just before its command is sent. */
-export function alsoSavingBefore(step: Step, more: NonNullable<Step['saveState']>): Step {
-  const action = commandOf(step);
-  return action ? { ...step, action: withMoreSaved(action, more) } : step;
-}
-
-/** The same for its drain. Throws a RangeError if that is not attached yet, since nothing would be saved. */
-export function alsoSavingBeforeDrain(step: Step, more: NonNullable<Step['saveState']>): Step {
-  const action = commandOf(step);
-  if (action?.drain === undefined)
-    throw new RangeError(`The step ${step.id} has no drain yet. Call withDrain first.`);
-  return { ...step, action: { ...action, drain: withMoreSaved(action.drain, more) } };
-}
-
-/** Returns the step with more preconditions. */
-export const alsoChecking = (step: Step, more: readonly Check[]): Step => ({
-  ...step,
-  preconditions: [...step.preconditions, ...more],
-});
-
-/** Returns the step with more to read for it. */
-export const alsoReading = (step: Step, more: readonly HostRead[]): Step => ({
-  ...step,
-  reads: [...(step.reads ?? []), ...more],
-});
-
-/** Returns the step as one that the change doesn't reach without these hosts. */
-export const withRequiredHosts = (hosts: readonly HostAddress[], given: Step): Step => ({
-  ...given,
-  reliesOn: [...(given.reliesOn ?? []), ...hosts],
-});
-
-/** Returns the steps, marked as one batch of this name. A batch runs on one peer first, then on all others at once. */
-export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>
-  steps.map((edit) =>
-    edit.action.kind === 'command' ? { ...edit, action: { ...edit.action, batch } } : edit,
-  );
-
-/** Builds a step that only runs checks and changes no host. */
-export const checkStep = (given: StepFields<'id' | 'title' | 'why' | 'preconditions'>): Step =>
-  step({ on: null, action: { kind: 'check-only' }, undo: nothingToUndo(), ...given });
-
-/**
- * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on
- * several peers. `title` gets the peer, or a count such as `3 peers`. So does `label`, if it is a function.
- */
-export const perPeerFields = (
-  name: string,
-  on: HostAddress,
-  title: (who: Message) => Message,
-  label: Message | typeof title,
-) => {
-  const labelFor = typeof label === 'function' ? label : () => label;
-  const group: Step['group'] = {
-    id: name,
-    title: (hosts) => title(`${hosts} peers`),
-    label: (hosts) => labelFor(`${hosts} peers`),
-  };
-  return { id: `${name}:${on}`, title: title(hostRef(on)), label: labelFor(hostRef(on)), group, on };
-};
-
 /** The id of the step in which a person works on a host. In a rolling change, `:ADDRESS` follows. */
 export const WORK_STEP_ID = 'work';
 
 export const PRE_CHECK_ID = 'preflight';
 
-/** Builds the first step of a change, which checks that the change is safe before anything is changed. */
-export const preCheck = (given: StepFields<'why' | 'preconditions'>): Step =>
-  checkStep({ id: PRE_CHECK_ID, title: 'Pre-check', ...given });
-
 /** The id of a change's last step. A log names its steps only by their ids. */
 export const FINAL_CHECK_ID = 'summary';
-
-/** Builds the last step of a change, which checks the overall result. */
-export const finalCheck = (given: StepFields<'preconditions'>): Step =>
-  checkStep({ id: FINAL_CHECK_ID, title: 'Final check', why: 'Nothing is changed.', ...given });
 
 /** Whether a step id, such as `stop:10.0.0.1` from a lock record, names this host's part of work on several peers. */
 export const isPerPeerStepId = (stepId: string, host: HostAddress): boolean => stepId.endsWith(`:${host}`);

@@ -8,7 +8,8 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { type PlannedFacts, pendingTakeOver, unitManagesWeave } from '../checks/membership/adoption.ts';
 import { unitLoaded } from '../checks/service/service.ts';
 import { commandAction } from './action.ts';
-import { perPeerFields, type Step, step, waitUpTo } from './step.ts';
+import { perPeerFields, step, waitUpTo } from './builders.ts';
+import type { Step } from './step.ts';
 import { nothingToUndo, undoByCommands } from './undo.ts';
 
 // On a host that is being adopted, Docker may still be what starts weave's container at boot. Once the host has its

@@ -22,7 +22,8 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { unitDisabled, unitLoaded } from '../checks/service/service.ts';
 import { type ChangedFile, type CommandAction, commandAction } from './action.ts';
-import { type Step, type StepFields, step } from './step.ts';
+import { step } from './builders.ts';
+import type { Step, StepFields } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands } from './undo.ts';
 
 // The steps that install, copy or disable weave's systemd unit on a host. A unit may come with further files: drop-ins,

@@ -12,8 +12,9 @@ import { peerCheck } from '../checks/reports.ts';
 import { inconclusive } from '../checks/result.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
+import { step } from './builders.ts';
 import { connectStep } from './peer-lists.ts';
-import { type Step, step } from './step.ts';
+import type { Step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
 // Steps that bring a running weave in line with an edited PEERS. The hosts that it dials are its "targets": `weave

@@ -35,7 +35,8 @@ import {
   upgradeFactsOf,
 } from '../checks/service/upgrade.ts';
 import { commandAction } from './action.ts';
-import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
+import { perPeerFields, step } from './builders.ts';
+import { hostAddresses, type Step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // A release of weave is the `weave` script and its Docker images. These steps bring both to every peer before any is

@@ -14,8 +14,9 @@ import { hostsWhere, lookUpHost } from '../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../checks/merge-results.ts';
 import type { CheckIssue } from '../checks/result.ts';
 import { endState } from '../saved-state.ts';
+import { alsoSaving } from './builders.ts';
 import type { StepPlanner } from './look-ahead.ts';
-import { alsoSaving, commandOf, FINAL_CHECK_ID, type Step } from './step.ts';
+import { commandOf, FINAL_CHECK_ID, type Step } from './step.ts';
 
 // What all changes do about the files that their steps write: try a write beforehand, and read them again at the end.
 

@@ -21,7 +21,8 @@ import {
 } from '../checks/network/traffic.ts';
 import { warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { changeState, endState, type SavedState } from '../saved-state.ts';
-import { alsoSaving, type Step } from '../steps/step.ts';
+import { alsoSaving } from '../steps/builders.ts';
+import type { Step } from '../steps/step.ts';
 import type { TrafficScope } from './scope.ts';
 
 // The traffic test of the final check, and what it leaves on record.

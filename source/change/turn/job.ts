@@ -1,6 +1,7 @@
 import { EXIT_JOB_NOT_BEGUN } from '../../remote/job.ts';
 import { readsOn } from '../checks/check.ts';
-import { alsoReading, commandOf, type Job, type Step, stepHosts } from '../steps/step.ts';
+import { alsoReading } from '../steps/builders.ts';
+import { commandOf, type Job, type Step, stepHosts } from '../steps/step.ts';
 import { finishesAlone, isMaintenance, startOf, type Turn } from '../steps/turn.ts';
 import { describeJobFailure, jobHasEnded, stoppedByJob } from './job-record.ts';
 import type { Scope } from './scope.ts';

@@ -9,7 +9,8 @@ import {
 } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { withReadyHookAfter } from '../hooks/ready.ts';
-import { checkStep, commandOf, type Step } from '../steps/step.ts';
+import { checkStep } from '../steps/builders.ts';
+import { commandOf, type Step } from '../steps/step.ts';
 import { isRestart, type Turn } from '../steps/turn.ts';
 import type { Scope, TrafficScope } from './scope.ts';
 

@@ -10,7 +10,8 @@ import { startFetches } from '../checks/service/images.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
 import { defineState, listField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import { alsoSaving, perPeerFields, requireHost, type Step, step } from '../steps/step.ts';
+import { alsoSaving, perPeerFields, step } from '../steps/builders.ts';
+import { requireHost, type Step } from '../steps/step.ts';
 import {
   type ChangeScope,
   isMaintenance,

@@ -2,7 +2,8 @@ import type { HostConfig } from '../../host/inventory.ts';
 import { type Check, mandatory } from '../checks/check.ts';
 import { sshAvoidsWeave } from '../checks/network/ssh-path.ts';
 import { warn } from '../checks/result.ts';
-import { alsoChecking, commandOf, type Step, stepHosts } from '../steps/step.ts';
+import { alsoChecking } from '../steps/builders.ts';
+import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import { type ChangeScope, finishesAlone, hostsOfTurns, startOf, type Turn } from '../steps/turn.ts';
 
 // Keeps a change from cutting its own SSH connections.

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { leftoverSteps, withLeftoversPlanned } from '../../../source/change/applications/left-by-change.ts';
-import { commandOf, preCheck } from '../../../source/change/steps/step.ts';
+import { preCheck } from '../../../source/change/steps/builders.ts';
+import { commandOf } from '../../../source/change/steps/step.ts';
 import { unitStop } from '../../../source/remote/unit.ts';
 import { STOPPED, state } from '../../support/cluster/applications.ts';
 import { container } from '../../support/cluster/containers.ts';

@@ -7,9 +7,9 @@ import { assignWords, defineParams, formatArguments } from '../../../source/chan
 import { defineProcedure } from '../../../source/change/procedure.ts';
 import { rollbackParams } from '../../../source/change/procedures/params/upgrade.ts';
 import { rollingRestart } from '../../../source/change/procedures/rolling-restart.ts';
+import { finalCheck, preCheck } from '../../../source/change/steps/builders.ts';
 import { editSettingsSteps } from '../../../source/change/steps/edit-settings.ts';
 import { hostsToRead } from '../../../source/change/steps/reads.ts';
-import { finalCheck, preCheck } from '../../../source/change/steps/step.ts';
 import { assignVariables } from '../../../source/host/startup/settings-edit.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { peer } from '../../support/cluster/world.ts';

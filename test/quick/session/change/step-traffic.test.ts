@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkStep } from '../../../../source/change/steps/step.ts';
+import { checkStep } from '../../../../source/change/steps/builders.ts';
 import type { BridgeFacts } from '../../../../source/host/bridge-facts.ts';
 import { createStepTraffic } from '../../../../source/session/change/step-traffic.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
