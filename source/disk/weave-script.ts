@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { decodeLossless, encodeLossless } from '../base/text/bytes.ts';
+import { decodeFile, encodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
@@ -37,10 +37,11 @@ const readScriptFile = (path: string): Uint8Array => {
 };
 
 /**
- * Reads a local weave script to upgrade to, and identifies its release. The hosts get its bytes, but for a byte order
- * mark and the CR of line ends, which no shell would run. Throws UsageProblem if it is unreadable or no weave script.
+ * Reads a local weave script to upgrade to, and identifies its release. It becomes UTF-8 with LF line ends, since a
+ * shell runs nothing else. Throws UsageProblem if the file is unreadable or not a weave script.
  */
 export const readWeaveScript = (path: string): { release: Release; path: string; text: Secret } => {
-  const text = decodeLossless(readScriptFile(path)).replace(/^\ufeff|\r(?=\n)/g, '');
+  const text = decodeFile(readScriptFile(path)).replaceAll('\r\n', '\n');
+  if (text.includes('\ufffd')) throw noScript(path, 'it is not text in UTF-8');
   return { release: parseScriptRelease(text, path), path: clean(path, 200), text: new Secret(text) };
 };

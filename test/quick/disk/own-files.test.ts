@@ -86,6 +86,20 @@ describe('saving a config', () => {
     expect(fs.statSync(path)).toMatchObject({ uid: 4321, gid: 4322, mode: 0o100660 });
   });
 
+  it('of another user, who lets everybody write it, keeps its owner', needs('root'), () => {
+    const shared = temporaryFolder();
+    onTestFinished(shared.remove);
+    const path = file(text, join(shared.path, 'config.json'));
+    for (const one of [shared.path, path]) fs.chmodSync(one, 0o777);
+    process.seteuid?.(4321);
+    try {
+      replaceConfig(path, newText, text);
+    } finally {
+      process.seteuid?.(0);
+    }
+    expect([fs.readFileSync(path, 'utf8'), fs.statSync(path).uid]).toEqual([newText, 0]);
+  });
+
   it('keeps a symlink to a file that is not there yet', () => {
     const folder = newFolder();
     fs.symlinkSync(join(folder, 'real'), join(folder, 'link'));

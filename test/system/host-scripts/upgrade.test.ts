@@ -108,6 +108,12 @@ it('takes a script in UTF-16', () => {
   expect(readWeaveScript(path).text?.reveal()).toBe(script);
 });
 
+it('refuses a script in Latin-1, whose bytes would change', () => {
+  const path = openHost().write('file', '');
+  writeFileSync(path, `${script}# Zürich\n`, 'latin1');
+  expect(() => readWeaveScript(path)).toThrow('it is not text in UTF-8');
+});
+
 it('takes a script that was saved on Windows', () => {
   expect(
     readWeaveScript(openHost().write('file', `\ufeff${script.replaceAll('\n', '\r\n')}`)).text?.reveal(),
