@@ -21,15 +21,11 @@ const withArguments = (command: Command): string =>
     }),
   ].join(' ');
 
-/** The table of all commands, with the former names that still work. */
+/** The table of all commands. */
 export const commandTable = (program: Command): string =>
   table(
-    ['Command', 'What it does', 'Former name'],
-    commandsBelow(program).map((command) => [
-      code(withArguments(command)),
-      command.description(),
-      command.aliases().map(code).join(', '),
-    ]),
+    ['Command', 'What it does'],
+    commandsBelow(program).map((command) => [code(withArguments(command)), command.description()]),
   );
 
 /** An option with few choices lists them. The scenarios and colours have their own tables. */

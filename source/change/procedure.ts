@@ -151,13 +151,6 @@ type Declaration<Kind extends string, Params> = {
    * procedure for a dead peer.
    */
   readonly isChosen?: (asked: NamedHosts & { readonly args?: Arguments }, view: ClusterView) => boolean;
-  /** The command's name in earlier releases, which still works. */
-  readonly alias?: string;
-  /**
-   * Set if a cluster with the same name takes precedence over the command. If a cluster is named `move`,
-   * `weave-console move` opens it, as it did before that command existed.
-   */
-  readonly yieldsToCluster?: true;
   /** Which hosts it works with, if these are not the peers. */
   readonly members?: MemberSelection;
   /** What it does to the peers while it runs, so that the console doesn't report that as a fault. */

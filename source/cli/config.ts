@@ -48,12 +48,6 @@ type NewCluster = FileOption & {
   readonly settings: Omit<ClusterConfig, 'hosts'>;
 };
 
-type HostListOptions = { readonly [list in 'hosts' | 'peers' | 'spares']?: readonly string[] };
-
-/** Returns a hidden option of earlier releases that `--hosts` replaces. */
-const legacyListOption = (flags: string): Option =>
-  new Option(flags).argParser(parseList).conflicts('hosts').hideHelp();
-
 /** Registers `config` with its subcommands `list`, `path`, `edit`, `add` and `remove`. */
 export const configCommand = ({ program, start }: CommandLine): void => {
   const group = program.command('config').description('manage the clusters in the config file');
@@ -79,22 +73,11 @@ export const configCommand = ({ program, start }: CommandLine): void => {
   addSshOptions(subcommand('add'))
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
-    .option('--hosts <LIST>', 'its peers and spares, each as [USER@]HOST; comma-separated', parseList)
-    .addOption(legacyListOption('--peers <LIST>'))
-    .addOption(legacyListOption('--spares <LIST>'))
+    .requiredOption('--hosts <LIST>', 'its peers and spares, each as [USER@]HOST; comma-separated', parseList)
     .addOption(colorOption())
     .option('--read-only', 'refuse all changes to this cluster')
-    .action((name: string, options: FileOption & HostListOptions, command: Command) => {
-      const {
-        config,
-        hosts: givenHosts,
-        peers: legacyPeers,
-        spares: legacySpares = [],
-        ...settings
-      } = options;
-      const hosts = givenHosts ?? legacyPeers;
-      if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
-      const added = { name, hosts: [...hosts, ...legacySpares], settings, ...(config && { config }) };
+    .action((name: string, { config, hosts, ...settings }: FileOption & Pick<NewCluster, 'hosts'>) => {
+      const added = { name, hosts, settings, ...(config && { config }) };
       start((input) => printAndSucceed(...addToConfig(input)), added);
     });
   subcommand('remove')

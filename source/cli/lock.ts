@@ -37,22 +37,16 @@ import {
 type LockOptions = CommonOptions & { readonly target?: string };
 type UnlockOptions = LockOptions & { readonly id: string; readonly reason: string };
 
-/** Registers `lock` and `unlock`, and their former names `lock show` and `lock break`. */
+/** Registers `lock` and `unlock`. */
 export const lockCommands = ({ program, start }: CommandLine): void => {
-  const lock = program.command('lock');
-  for (const command of [lock, lock.command('show', { hidden: true })])
-    addClusterArgument(addCommonOptions(command))
-      .description('print who is changing the cluster, or what is unfinished')
-      .usage('[options] [CLUSTER]')
-      .action((target: string | undefined, options: CommonOptions) =>
-        start(showLock, { ...options, target }),
-      );
-  for (const command of [program.command('unlock'), lock.command('break', { hidden: true })])
-    addClusterArgument(addCommonOptions(command))
-      .description("force unlock: end a change that can't be resumed")
-      .requiredOption('--id <SIX>', 'the first six characters of the id that lock prints')
-      .requiredOption('--reason <TEXT>', 'the reason, which is recorded on every peer', parseReason)
-      .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
+  addClusterArgument(addCommonOptions(program.command('lock')))
+    .description('print who is changing the cluster, or what is unfinished')
+    .action((target: string | undefined, options: CommonOptions) => start(showLock, { ...options, target }));
+  addClusterArgument(addCommonOptions(program.command('unlock')))
+    .description("force unlock: end a change that can't be resumed")
+    .requiredOption('--id <SIX>', 'the first six characters of the id that lock prints')
+    .requiredOption('--reason <TEXT>', 'the reason, which is recorded on every peer', parseReason)
+    .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 
 /**

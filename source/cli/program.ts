@@ -99,17 +99,6 @@ const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
 /** Matches Commander's suggestion for a mistyped word, and captures the suggested names. */
 const SUGGESTION = /Did you mean (?:one of )?(.*)\?/;
 
-/** Replaces former command names in Commander's "Did you mean" with the names that the help lists. */
-const withListedCommands = (text: string, { commands }: Command): string =>
-  text.replace(SUGGESTION, (_, words: string) => {
-    const names = new Set(
-      words
-        .split(', ')
-        .map((word) => commands.find((subcommand) => subcommand.aliases().includes(word))?.name() ?? word),
-    );
-    return `Did you mean ${names.size > 1 ? 'one of ' : ''}${[...names].join(', ')}?`;
-  });
-
 /** Returns the command that prints what Commander has written: the help, the version, or a usage error. */
 function textCommand(text: string, error: CommanderError, argv: readonly string[]): ParsedCommand {
   const isError = error.exitCode !== 0;
@@ -160,7 +149,6 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     program.parse([...argv], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    output = withListedCommands(output, program);
     const [word, ...more] = program.args;
     const isSingleWord =
       word !== undefined && more.length === 0 && program.opts<CommonOptions>().peers === undefined;

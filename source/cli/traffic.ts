@@ -15,10 +15,8 @@ import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-tes
 import { trafficDocument, trafficFindings } from '../findings/json/traffic-document.ts';
 import { findingGivenLock, type LockView } from '../session/change/lock-view.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
-import { isClusterName } from './cluster/cluster-argument.ts';
 import { connectForTest } from './cluster/connect.ts';
 import { runConnectionTest } from './connection.ts';
-import { openCluster } from './console/default-command.ts';
 import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { addClusterArgument, addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
@@ -80,9 +78,6 @@ const runTraffic = async (given: Options): Promise<number> => {
     given,
     'To test from a container, also name the target: traffic FROM TO',
   );
-  // `weave-console NAME` opens the cluster NAME. That also holds for a cluster that happens to be called "traffic".
-  const meansClusterNamedTraffic = !options.json && !options.allPairs && isClusterName('traffic', options);
-  if (meansClusterNamedTraffic) return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);
   refuseTestIfReadOnly(inventory);
   const { view, lock } = await readStatus(await connectForTest(inventory), { allPairs: options.allPairs });

@@ -46,16 +46,6 @@ describe('plan', () => {
       });
   });
 
-  it('takes align without a host, and copies from a peer that has what most have', async () => {
-    const { files } = demo.testbed.machine('h1');
-    const place = 'etc/sysconfig/weave';
-    const before = files.read(place) ?? '';
-    files.write(place, `${before}WEAVE_MTU=1200\n`);
-    const planned = await run('plan', 'align', '--config', demo.configFile);
-    files.write(place, before);
-    expect(planned).toMatchObject({ code: 0, output: expect.stringContaining('Sync config from h2') });
-  });
-
   it('ends with 0 if the change can start, and with 3 if a check blocks it', async () => {
     const plan = () => run('plan', 'restart', '127.77.0.13', '--config', demo.configFile);
     const fine = await plan();

@@ -7,7 +7,7 @@ describe('without a terminal', () => {
   it.each([
     [`restart 127.0.0.1 ${bare}`, `weave-console plan restart 127.0.0.1 ${bare}`],
     [`restart --all ${bare}`, `weave-console plan restart --all ${bare}`],
-    [`align ${bare}`, `weave-console plan sync ${bare}`],
+    [`sync ${bare}`, `weave-console plan sync ${bare}`],
     [`${bare} --port 2222 add 127.0.0.3`, `weave-console plan add 127.0.0.3 ${bare} --port 2222`],
     [`resume ${bare}`, `weave-console lock ${bare}`],
   ])('%s changes nothing and names another command: %s', async (line, instead) => {

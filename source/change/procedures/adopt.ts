@@ -228,7 +228,6 @@ export const adoptCluster = defineProcedure({
   phrase: () => 'adopt the cluster',
   scope: 'cluster',
   key: { name: 'O' },
-  yieldsToCluster: true,
   members: 'linked',
   build: buildChecklist,
 });

@@ -320,7 +320,6 @@ const waitForLinksStep = (
 export const createCluster = defineProcedure({
   kind: 'bootstrap',
   command: 'create',
-  alias: 'bootstrap',
   description: 'create a cluster on new hosts',
   phrase: () => 'create the cluster',
   scope: 'cluster',

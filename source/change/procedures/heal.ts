@@ -233,7 +233,6 @@ export const healSplit = defineProcedure({
   scope: 'cluster',
   key: { name: 'H', isOffered: (view) => findSides(view).length > 0 },
   effect: 'resets',
-  yieldsToCluster: true,
   params: healParams,
   build: buildChecklist,
 });

@@ -168,7 +168,6 @@ export const movePeer = defineProcedure({
   // Work with all linked hosts, since no PEERS names the moved host at its new address yet.
   members: 'linked',
   // If a cluster is named "move", `weave-console move` still opens that cluster.
-  yieldsToCluster: true,
   params: moveParams,
   build: buildChecklist,
 });

@@ -224,7 +224,6 @@ export const setPassword = defineProcedure({
   scope: 'cluster',
   params: passwordParams,
   key: { name: 'E' },
-  yieldsToCluster: true,
   effect: 'restarts-all',
   build: (input) => buildChecklist(input, input.params),
 });

@@ -110,7 +110,6 @@ const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): 
 export const removeDeadPeer = defineProcedure({
   kind: 'reclaim-peer',
   command: 'remove-dead',
-  alias: 'reclaim',
   description: 'remove a dead peer; the others take over its addresses',
   phrase: (host) => (host === null ? 'remove a dead peer' : `remove dead peer ${host}`),
   scope: 'host',

@@ -81,7 +81,6 @@ export const replacePeer = defineProcedure({
   scope: 'member',
   newHosts: 'one',
   key: { name: 'X' },
-  yieldsToCluster: true,
   effect: 'removes',
   params: replaceParams,
   build: buildChecklist,

@@ -233,7 +233,6 @@ const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
 export const resetPeer = defineProcedure({
   kind: 'wipe-peer',
   command: 'reset',
-  alias: 'wipe',
   description: 'reset a peer that came back with old data',
   scope: 'host',
   key: { name: 'W' },

@@ -279,8 +279,6 @@ export const setSettings = defineProcedure({
   scope: 'cluster',
   params: setParams,
   key: { name: 'V' },
-  // If a cluster is named `set`, that word still opens the cluster, as in earlier releases.
-  yieldsToCluster: true,
   effect: 'restarts-all',
   build: buildChecklist,
 });

@@ -202,7 +202,6 @@ const enableUnitStep = (host: HostConfig): Step => {
 export const syncConfig = defineProcedure({
   kind: 'align',
   command: 'sync',
-  alias: 'align',
   description: 'copy the config files of one peer to all others',
   phrase: (host) => (host === null ? 'sync the config' : `sync the config from ${host}`),
   scope: 'member',

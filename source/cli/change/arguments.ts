@@ -38,13 +38,8 @@ export const commandKinds = changeKinds.filter(
   (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
 );
 
-/** Maps the command name of each change, and its former name, to its kind. */
-export const changeKindsByCommand = new Map(
-  commandKinds.flatMap((kind) => {
-    const { command, alias = command } = procedures[kind];
-    return [command, alias].map((word) => [word, kind] as const);
-  }),
-);
+/** Maps the command name of each change to its kind. */
+export const changeKindsByCommand = new Map(commandKinds.map((kind) => [procedures[kind].command, kind]));
 
 const createsCluster = (kind: ChangeKind): boolean => procedures[kind].members === 'new';
 

@@ -13,8 +13,7 @@ import {
   optionsForChange,
   refuseReadOnly,
 } from '../cluster/choose-cluster.ts';
-import { isClusterName, splitClusterWord } from '../cluster/cluster-argument.ts';
-import { openCluster } from '../console/default-command.ts';
+import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import { detectTerminal, requireTerminal } from '../console/terminal.ts';
 import { findHostsForConsole, findTarget, findTargetForConsole } from '../find/find-host.ts';
 import { readLock } from '../lock.ts';
@@ -72,11 +71,10 @@ function addPositionalArguments(command: Command, verb: ChangeKind): void {
 /** Adds a command for each kind of change, and `resume`, to the command line. */
 export const changeCommands = ({ program, start }: CommandLine): void => {
   for (const verb of commandKinds) {
-    const { command: name, alias, description } = procedures[verb];
+    const { command: name, description } = procedures[verb];
     const command = addCommonOptions(program.command(name))
       .description(description)
       .option('--reason <TEXT>', 'a ticket or a reason, stored in the log and the lock', parseReason, '');
-    if (alias !== undefined) command.alias(alias);
     addPositionalArguments(command, verb);
     addDeclaredOptions(command, kindsOfCommand(verb));
     if (verb === primePeer.kind)
@@ -109,12 +107,6 @@ type ChangeOptions = CommonOptions & {
 const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   const { verb, reason } = given;
   const { options, words: changeWords } = splitClusterFromChange(verb, given.hosts, given);
-  const { command, yieldsToCluster } = procedures[verb];
-  // A cluster that has the name of this command still opens by that name, as in earlier releases.
-  // A `--reason` shows that the change is meant.
-  const meansCluster = yieldsToCluster && reason === '' && isClusterName(command, options);
-  if (meansCluster) return openCluster({ ...options, cluster: command });
-
   const typed = parseChange(verb, changeWords, options);
   if (typed.kind === primePeer.kind) {
     const [host = null, ...extraHosts] = typed.hosts;
@@ -122,7 +114,7 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
       throw new UsageProblem(`prime: one host at a time. Leave out ${extraHosts.join(' ')}.`);
     if (!detectTerminal(process, options).interactive) return primeWithoutTerminal(options, host);
   }
-  return openConsoleForChange(command, typed, reason, options);
+  return openConsoleForChange(procedures[verb].command, typed, reason, options);
 };
 
 /** Loads the cluster and opens the console at the screen on which this change begins. Returns the exit code. */

@@ -4,10 +4,7 @@ import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { wrapMessage } from '../../base/text/wrap-message.ts';
 import { isPlanBlocked, planPage, planScripts } from '../../change/describe/plan.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../change/procedures/index.ts';
-import { restartAllPeers } from '../../change/procedures/restart-all.ts';
-import { syncConfig } from '../../change/procedures/sync.ts';
 import { planContent } from '../../change/review/plan-content.ts';
-import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { withLabels } from '../../cluster/describe/labels.ts';
 import { lastingName, viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
@@ -15,11 +12,10 @@ import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
 import { describeOpenFindings, openFindings } from '../../findings/open-findings.ts';
-import type { HostAddress, Inventory } from '../../host/inventory.ts';
+import type { Inventory } from '../../host/inventory.ts';
 import { firstStepAdvice, isLocked, lockCommands, lockLine } from '../../session/change/lock-view.ts';
 import { loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';
-import { withPoll } from '../cluster/connect.ts';
 import { print } from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from '../options.ts';
@@ -53,7 +49,7 @@ type Options = CommonOptions & {
 /** Adds the `plan` command, which prints what a change would do and changes nothing. */
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
-  // Unlike `choices()`, this doesn't validate. Completion offers the current names, and former ones still work.
+  // Unlike `choices()`, this only serves completion and doesn't validate: a cluster may stand before the change.
   change.argChoices = changeCommandNames;
   addDeclaredOptions(addCommonOptions(program.command('plan')), changeKinds)
     .description('print what a change would do; changes nothing')
@@ -76,8 +72,6 @@ export const planCommand = ({ program, start }: CommandLine): void => {
 const refuseForeignOptions = (commandKind: ChangeKind, options: object): void => {
   const allowed = declaredOptions(kindsOfCommand(commandKind));
   for (const kind of changeKinds) {
-    // Earlier releases ignored `--all` in the plan of any other change, so it is still accepted.
-    if (kind === restartAllPeers.kind) continue;
     for (const [key, { syntax }] of declaredOptions([kind])) {
       const [flag] = syntax.split(' ');
       if (key in options && !allowed.has(key))
@@ -91,7 +85,7 @@ type PlanOptions = Options & { readonly word: string; readonly hosts: readonly s
 
 /**
  * Parses the words after `plan`, where a cluster may stand before or after the change: `prod restart h2`, or
- * `restart prod h2`. Both give the `commandName` restart, the remaining `words` [h2], and `options` that select prod.
+ * `restart prod h2`. Both give the `commandKind` of restart, the remaining `words` [h2], and `options` that select prod.
  */
 const readPlanWords = (given: PlanOptions) => {
   const allWords = [given.word, ...given.hosts];
@@ -107,7 +101,7 @@ const readPlanWords = (given: PlanOptions) => {
       `There is no change "${commandName}". The changes are: ${changeCommandNames.join(', ')}.`,
     );
   // Take off a cluster that stands after the change.
-  return { commandName, commandKind, ...splitClusterFromChange(commandKind, rest, options) };
+  return { commandKind, ...splitClusterFromChange(commandKind, rest, options) };
 };
 
 function planExitCode({ procedure, context, lock }: PlanWithLock): number {
@@ -220,29 +214,13 @@ async function outputPlan(
   print(...planLines(plan), '', ...savedLines, ...untried, `Nothing was changed. ${advice}`, `  ${line}`);
 }
 
-/** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
-const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
-  // `drift` lists the kinds of settings in which a peer differs. A peer that could not be read comes last.
-  const distance = ({ host, drift }: PeerView) =>
-    host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
-  return peers
-    .toSorted((a, b) => distance(a) - distance(b))
-    .slice(0, 1)
-    .map(({ id }) => id);
-};
-
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
-  const { commandName, commandKind, options, words: changeWords } = readPlanWords(given);
+  const { commandKind, options, words: changeWords } = readPlanWords(given);
   refuseForeignOptions(commandKind, options);
-  const parsed = parseChange(commandKind, changeWords, options);
+  const typed = parseChange(commandKind, changeWords, options);
   const snapshot = options.since === undefined ? null : loadSnapshot(options.since);
-  const cluster = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
-  // `align`, the former name of `sync`, needs no host to copy from.
-  const needsDefaultSource = commandName === syncConfig.alias && changeWords.length === 0;
-  const hosts = needsDefaultSource ? await withPoll(cluster.inventory, findMostTypicalPeer) : parsed.hosts;
-  const typed = { ...parsed, hosts };
-
+  const cluster = await loadCluster(optionsForChange(typed.kind, typed.hosts, options));
   return withPlan(typed, cluster, async (plan) => {
     const code = planExitCode(plan);
     await outputPlan(plan, { typed, inventory: cluster.inventory, options, snapshot });

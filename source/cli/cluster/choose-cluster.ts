@@ -54,11 +54,6 @@ export const requireClusters = ({ config }: Pick<CommonOptions, 'config'>): Conf
   return loaded;
 };
 
-/** Whether a cluster's name hides a command: with a cluster `traffic`, `weave-console traffic` opens the cluster. */
-const shadowsCommand = (name: string): boolean =>
-  ['traffic', 'find'].includes(name) ||
-  Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
-
 /** Builds the `Cluster` for an entry of the config file at `path`. Throws UsageProblem if it or ssh_config is wrong. */
 export const clusterFromEntry = async (
   path: string,
@@ -67,9 +62,7 @@ export const clusterFromEntry = async (
 ): Promise<Cluster> => {
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
-  // A shadowed command still runs if `--cluster` is given, so the commands that we suggest must include that option.
-  const overrides = configOverrides(shadowsCommand(name) ? { ...options, cluster: name } : options);
-  return { ...(await configuredCluster(path, name, config, overrides)), spares };
+  return { ...(await configuredCluster(path, name, config, configOverrides(options))), spares };
 };
 
 /**

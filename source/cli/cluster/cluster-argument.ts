@@ -25,11 +25,8 @@ export const typedOptions = <Options extends Selection>(options: Options): Optio
 export const configuredEntries = ({ config }: Selection): readonly ConfigEntry[] =>
   loadConfigEntries(config)?.entries ?? [];
 
-/**
- * Whether `word` is the name of a cluster in the config, while no option chooses a cluster. `weave-console WORD` can
- * then open that cluster, although a command has the same name.
- */
-export const isClusterName = (word: string, options: Selection): boolean =>
+/** Whether `word` is the name of a cluster in the config, while no option chooses a cluster. */
+const isClusterName = (word: string, options: Selection): boolean =>
   options.cluster === undefined &&
   options.peers === undefined &&
   configuredEntries(options).some(({ name }) => name === word);

@@ -41,9 +41,7 @@ const readWords = (program: Command, words: readonly string[]): Typed => {
   const options = new Map<string, string>();
   for (const word of words.flatMap(splitAssignment)) {
     const option = command.options.find(({ short, long }) => [short, long].includes(word));
-    const namedSubcommand = command.commands.find((subcommand) =>
-      [subcommand.name(), ...subcommand.aliases()].includes(word),
-    );
+    const namedSubcommand = command.commands.find((subcommand) => subcommand.name() === word);
     if (pendingOption) {
       options.set(pendingOption.long ?? '', word);
       pendingOption = undefined;

@@ -9,9 +9,8 @@ import { describeSearchNotes } from '../../cluster/describe/search-notes.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { findDocument, searchResult } from '../../findings/json/find-document.ts';
 import { loadCluster } from '../cluster/choose-cluster.ts';
-import { isClusterName, splitClusterWord } from '../cluster/cluster-argument.ts';
+import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import { connect, withPoll } from '../cluster/connect.ts';
-import { openCluster } from '../console/default-command.ts';
 import { print } from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
 import { addCommonOptions, allowClusterWord, type CommandLine, type CommonOptions } from '../options.ts';
@@ -63,9 +62,6 @@ const runFind = async (given: Options & { readonly words: readonly string[] }): 
       `find takes one query, and before it at most a cluster of the config. Leave out ${clean(more.join(' '), 100)}.`,
     );
   const { json, snapshot } = options;
-  const meansClusterNamedFind =
-    typed === undefined && !json && snapshot === undefined && isClusterName('find', options);
-  if (meansClusterNamedFind) return openCluster({ ...options, cluster: 'find' });
   const query = clean(typed ?? '', 300).trim();
   if (query === '')
     throw new UsageProblem(

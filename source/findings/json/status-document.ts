@@ -73,8 +73,7 @@ export const findingDocument = (view: ClusterView, finding: Finding): StatusDocu
     remedy: renderForView(view, finding.remedy),
     ...(finding.repair && { repair: [...finding.repair] }),
     ...(blocked !== undefined && { blocked }),
-    // `mend` is the former name of `fix`. Fields of this output are never removed.
-    ...(change && { fix: change, mend: change }),
+    ...(change && { fix: change }),
   };
 };
 

@@ -103,7 +103,6 @@ export const findingSchema = z.object({
     ),
   fix: fix.describe('Only where a procedure of this console fixes it, and its checks let it through'),
   blocked: z.string().optional().describe('Why the procedure that would fix it can not start now'),
-  mend: fix.describe('The same as fix, by its former name'),
 });
 
 const lock = z

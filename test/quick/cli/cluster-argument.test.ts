@@ -25,7 +25,6 @@ describe.each([
   ['status', ''],
   ['traffic', ''],
   ['lock', ''],
-  ['lock show', ''],
   ['unlock', '--id abcdef --reason x'],
   ['find', 'db'],
   ['snapshot', `-o ${folder.path}/new.json`],

@@ -42,7 +42,6 @@ describe('what may follow', () => {
     ['a change', 'plan rese', 'reset'],
     ['a choice', 'demo --scenario dr', 'drift'],
     ['an option, after a value', 'demo --scenario drift --sc', '--scenario'],
-    ['an option of a former name', 'reclaim --reas', '--reason'],
     ['no hidden command', 'lock sh', ''],
     ['a command after a value that is like one', '--cluster plan de', 'demo'],
     ['nothing for free text', 'remove-dead --reason ', ''],

@@ -9,8 +9,6 @@ type Parts = {
   readonly planWords: readonly string[];
   readonly schemas: Readonly<Record<string, z.ZodType>>;
   readonly exitCodes: readonly number[];
-  /** Lock records name them. */
-  readonly steps: readonly string[];
   readonly sourceFolder: string;
 };
 
@@ -33,9 +31,7 @@ const offers = (
   ...(command.name() === 'plan' ? planWords : []).flatMap((word) =>
     offers(command, `${path} ${word}`, [], args.slice(1)),
   ),
-  ...command.commands.flatMap((one) =>
-    [one.name(), ...one.aliases()].flatMap((name) => offers(one, `${path} ${name}`, planWords)),
-  ),
+  ...command.commands.flatMap((one) => offers(one, `${path} ${one.name()}`, planWords)),
 ];
 
 const fields = (schema: unknown, path: string): string[] => {
@@ -71,7 +67,7 @@ const variables = (folder: string): string[] =>
     .map(([, name]) => `variable ${name}`);
 
 /** All that a program offers, one entry a line. */
-export const surfaceOf = ({ program, planWords, schemas, exitCodes, steps, sourceFolder }: Parts): string[] =>
+export const surfaceOf = ({ program, planWords, schemas, exitCodes, sourceFolder }: Parts): string[] =>
   [
     ...new Set([
       ...offers(program, '$', planWords),
@@ -79,7 +75,6 @@ export const surfaceOf = ({ program, planWords, schemas, exitCodes, steps, sourc
         fields(z.toJSONSchema(schema, { io: 'input' }), `${name} `),
       ),
       ...exitCodes.map((code) => `exit ${code}`),
-      ...steps.map((step) => `step ${step}`),
       ...variables(sourceFolder),
     ]),
   ].sort();

@@ -207,16 +207,3 @@ it('opens the plan for a new host after it has found the peers by one of them', 
     screen.kill();
   }
 });
-
-it('opens a cluster that is named like the command adopt', async () => {
-  const config = join(folder.path, 'adopt.json');
-  const hosts = addresses.map((address) => ({ address }));
-  writeFileSync(config, JSON.stringify({ schema: 1, clusters: { adopt: { hosts } } }));
-  const screen = openScreen(['adopt', '--config', config], { columns: 120, rows: 30 }, env);
-  try {
-    const seen = await screen.until((text) => addresses.every((one) => /ready/.test(row(text, one))));
-    expect(seen).not.toContain('Adopt the cluster');
-  } finally {
-    screen.kill();
-  }
-});

@@ -51,7 +51,7 @@ it('ends with 8 if the containers of a host are not known', async () => {
 
 it.each([
   ['asks for a query', 'prod', 'Name the address'],
-  ['opens a cluster that is named find', 'find', 'The console needs a terminal'],
+  ['asks for it although a cluster is named find', 'find', 'Name the address'],
 ])('without a query %s', async (_, name, words) => {
   const config = join(folder.path, `${name}.json`);
   writeFileSync(
