@@ -270,5 +270,6 @@ export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared
       throw error;
     }
   };
-  return { args: declared.args, example: declared.example, validate: resolve, resolve, restore, toArguments };
+  const { args, example } = declared;
+  return { args, example, validate: resolve, resolve, resolveFromView: resolve, restore, toArguments };
 };

@@ -208,7 +208,7 @@ export const planChange = (
   kind: ChangeKind,
   target: HostAddress | null,
   knownCluster: KnownCluster,
-  params?: StoredParams,
+  params = procedures[kind].params?.resolveFromView?.({}, knownCluster.view),
   newHosts?: readonly HostAddress[],
 ) => {
   const why = impossibleReason(kind, target, knownCluster, newHosts);

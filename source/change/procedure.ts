@@ -150,7 +150,7 @@ type Declaration<Kind extends string, Params> = {
    * Whether to run this procedure instead of its command's default one. For example, `replace` has a separate
    * procedure for a dead peer.
    */
-  readonly isChosen?: (asked: NamedHosts & { readonly args?: Arguments }, view: ClusterView) => boolean;
+  readonly isChosen?: (asked: NamedHosts, view: ClusterView) => boolean;
   /** Which hosts it works with, if these are not the peers. */
   readonly members?: MemberSelection;
   /** What it does to the peers while it runs, so that the console doesn't report that as a fault. */
@@ -183,7 +183,7 @@ type HostScope<Params> = {
    */
   readonly scope: 'spare' | 'member' | 'host';
   /** How many hosts the command names after the target. They are no peers yet, and need not be in the config. */
-  readonly newHosts?: 'one' | 'several';
+  readonly newHosts?: 'one' | 'any';
   build(input: TargetedInput<Params>): Checklist;
   /** Builds it for a peer name that no host has any more, if it accepts such a target. */
   buildForOldName?(input: ProcedureInput<Params>, name: PeerName): Checklist;
@@ -203,9 +203,7 @@ export type ProcedureSpec<Kind extends string = string, Params = unknown> = Decl
 /** Whether a procedure works with this many hosts after its target. */
 export const takesNewHosts = (spec: ProcedureSpec, count: number): boolean => {
   const wanted = spec.scope === 'cluster' ? undefined : spec.newHosts;
-  if (wanted === 'several') return count > 0;
-  if (wanted === 'one') return count === 1;
-  return count === 0;
+  return wanted === 'any' || count === (wanted === 'one' ? 1 : 0);
 };
 
 /** Declares a procedure, with the type of its parameters inferred. List the result in `procedures/index.ts`. */

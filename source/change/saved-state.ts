@@ -75,7 +75,7 @@ export const defineState = <Fields extends Readonly<Record<string, Omit<Field<un
   };
 };
 
-/** The saved state that several procedures share. The keys must stay, because other releases resume by them. */
+/** The saved state that several procedures share. Lock records store it, so a new key for a field needs a migration. */
 export const changeState = defineState({
   /** The peers whose absence a person accepted. */
   absentPeers: listField('away'),

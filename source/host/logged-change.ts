@@ -1,12 +1,13 @@
 import { clean } from '../base/text/clean.ts';
 import type { PeerName } from '../weave/peer-report.ts';
+import { migrateKind } from './migrate-kind.ts';
 
 export type LoggedHost = {
   /** What the console of the change called the host. */
   readonly word: string;
   /** Where the peers dialled it. */
   readonly address: string;
-  /** The installation that a removal was about. Releases up to 0.6.0 didn't log it. */
+  /** The installation that a removal was about, if its note names one. */
   readonly peerName?: PeerName;
 };
 
@@ -24,7 +25,6 @@ export type LoggedChange = {
 /** What a change does to its target, by its stored kind. A test holds this against the procedures. */
 export const targetEffects: ReadonlyMap<string, 'adds' | 'removes'> = new Map([
   ['add-peer', 'adds'],
-  ['add-peers', 'adds'],
   ['replace-reinstalled-peer', 'adds'],
   ['remove-peer', 'removes'],
   ['reclaim-peer', 'removes'],
@@ -51,7 +51,7 @@ export function readLoggedChange(line: string): LoggedChange | null {
     ' ',
   );
   if (addresses === undefined) return null;
-  const effect = targetEffects.get(kind);
+  const effect = targetEffects.get(migrateKind(kind));
   const words = effect ? [...readList(target), ...readList(newHosts)] : [];
   const hosts = words.map((word, at) => ({ word, address: readList(addresses)[at] ?? word }));
   const leavingCount = effect === 'removes' ? 1 : 0;

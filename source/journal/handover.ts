@@ -20,7 +20,7 @@ export const handover = z
     skipped: texts,
     mayHaveRun: texts,
     notDone: texts,
-    /** The hosts that owe their hook after-start. Missing up to 0.8.0. */
+    /** The hosts that owe their hook after-start. */
     owing: texts.optional(),
     /** Accepted warnings and overridden checks. */
     accepted: texts,

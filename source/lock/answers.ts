@@ -7,7 +7,8 @@ import type { Outcome } from '../remote/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
 import { explainShellError } from '../remote/shell-errors.ts';
 import type { ChangeNotice } from './notice.ts';
-import { type LockRecord, type ParsedRecord, parseLockRecord } from './record.ts';
+import { type ParsedRecord, parseLockRecord } from './parse-record.ts';
+import type { LockRecord } from './record.ts';
 
 // Parses the output of the shell scripts that keep the cluster's lock on a peer.
 
@@ -97,7 +98,7 @@ const LAST_LINE = `\n${LOCK_WORD} end\n`;
  *     lease free
  *     beat-age 42
  *     record follows
- *     {"schema":2,"id":...}
+ *     {"schema":3,"id":...}
  *     weave-console-lock end
  */
 const splitLockAnswer = (stdout: string) => {

@@ -3,12 +3,11 @@ import { memoize } from '../base/memoize.ts';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import type { HostHistory } from '../host/history.ts';
+import { migrateKind } from '../host/migrate-kind.ts';
 import type { Handover } from '../journal/handover.ts';
-import { type LockRecord, mayHaveChanged } from './record.ts';
+import { cleanText, type LockRecord, mayHaveChanged } from './record.ts';
 
 // Formats and parses the notes in `lock.log`, each peer's audit log of the cluster lock. A note is one line of JSON.
-
-const text = (max: number) => z.string().transform((raw) => clean(raw, max));
 
 /** The most characters of `undo`. A line of the audit log is read only up to 2000. */
 export const MAX_NOTE_UNDO = 900;
@@ -19,29 +18,28 @@ const noteSchema = z.lazy(() =>
   z.object({
     /** `taken over`: by a resume, or by a force unlock, whose procedure is `FORCE_UNLOCK`. */
     did: z.enum(['taken', 'taken over', 'released']),
-    id: text(64),
+    id: cleanText(64),
     /** Starts at 1, and rises with each resume or takeover of the change. */
     epoch: z.int().min(1),
-    who: text(100),
-    procedure: text(100),
-    target: text(255).nullable(),
-    reason: text(200),
+    who: cleanText(100),
+    procedure: cleanText(100).transform(migrateKind),
+    target: cleanText(255).nullable(),
+    reason: cleanText(200),
     /** When this holder took the lock, by the clock of the first peer. */
-    startedAt: text(60),
+    startedAt: cleanText(60),
 
-    // Version 0.1.0 wrote none of the fields below.
-    newHosts: z.array(text(255)).max(100).readonly().optional().catch(undefined),
+    newHosts: z.array(cleanText(255)).max(100).readonly().optional().catch(undefined),
     /** When the note was written, by the clock of the console. */
     at: z.iso.datetime().optional().catch(undefined),
     /** The title of the change and how it ended, in the note of its release. */
-    title: text(200).optional().catch(undefined),
-    outcome: text(40).optional().catch(undefined),
+    title: cleanText(200).optional().catch(undefined),
+    outcome: cleanText(40).optional().catch(undefined),
     /** The steps that a change has not finished, if it was given up. */
-    left: text(MAX_NOTE_LEFT).optional().catch(undefined),
-    /** The arguments of such a change, after its hosts. Missing up to 0.8.0, and if they are too long. */
-    words: z.array(text(255)).max(100).readonly().optional().catch(undefined),
+    left: cleanText(MAX_NOTE_LEFT).optional().catch(undefined),
+    /** The arguments of such a change, after its hosts. Missing if they are too long. */
+    words: z.array(cleanText(255)).max(100).readonly().optional().catch(undefined),
     /** The lines that say how to undo a finished change, if its first steps are in the log of another machine. */
-    undo: z.array(text(MAX_NOTE_UNDO)).readonly().optional().catch(undefined),
+    undo: z.array(cleanText(MAX_NOTE_UNDO)).readonly().optional().catch(undefined),
   }),
 );
 
@@ -86,7 +84,7 @@ export const formatLockNote = (
     ...(did === 'released' && ending),
   });
 
-/** Parses a line of `lock.log` that any version wrote; null if it is malformed. A half-written note before it is skipped. */
+/** Parses a line of `lock.log`; null if it is malformed. A half-written note before it is skipped. */
 export const parseLockNote = (line: string): LockNote | null =>
   noteSchema.safeParse(tryParseJson(line.slice(Math.max(0, line.lastIndexOf('{"did":'))))).data ?? null;
 

@@ -246,11 +246,7 @@ export class Person {
     void this.#do(async (console) => {
       const { service } = console;
       for (const host of [target, ...(newHosts ?? [])]) await service.prepare(host);
-      const kind = chooseKind(
-        wish.kind,
-        { ...wish, target, newHosts, args },
-        console.session.snapshot().view,
-      );
+      const kind = chooseKind(wish.kind, { ...wish, target, newHosts }, console.session.snapshot().view);
       const params = await service.resolveParams(kind, args).catch((error: unknown) => {
         if (error instanceof UsageProblem) return error;
         throw error;

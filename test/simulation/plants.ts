@@ -166,8 +166,8 @@ export const plants = {
   // What has failed passes for something that a person has left out.
   'failed-unit-ignored': {
     file: 'source/change/applications/missing.ts',
-    right: "mark === 'waived' ||",
-    wrong: "state === 'failed' ||",
+    right: 'if (isAccepted(',
+    wrong: "if (state === 'failed' || isAccepted(",
   },
   'short-downtime': {
     file: 'source/change/applications/downtimes.ts',

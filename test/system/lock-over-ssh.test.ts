@@ -65,7 +65,9 @@ describe.each(SITES)('the lock on five peers behind %s', (_, options, startSite)
       if (!acquired.ok) throw new Error(JSON.stringify(acquired));
       const { lock } = acquired;
       await expect.poll(() => lock.report().have).toBe(5);
-      expect(await lock.announce({ index: 2, of: 9, id: 'write-list', sent: 'this' })).toBe(true);
+      expect(
+        await lock.announce({ index: 2, of: 9, place: { index: 2, of: 9 }, id: 'write-list', sent: 'this' }),
+      ).toBe(true);
 
       const held = await seenBy(ben);
       expect(held).toMatchObject({

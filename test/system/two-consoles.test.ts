@@ -60,7 +60,7 @@ it('refuses a second change and names who holds the lock; a paused change can be
 
 it('ignores an unfinished change that only one peer claims', async () => {
   const site = await inMemory.openSite({ peers: 3 });
-  const step = { index: 2, of: 9, id: `list:${three[0]}`, sent: 'this' } as const;
+  const step = { index: 2, of: 9, place: { index: 2, of: 9 }, id: `list:${three[0]}`, sent: 'this' } as const;
   const invented = aRecord({ cluster: site.demo.cluster, peers: [h3], step, target: h4 });
   site.demo.testbed.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
   const change = await begin(inMemory.openConsole(), addition);
@@ -71,7 +71,7 @@ it('ignores an unfinished change that only one peer claims', async () => {
 
 it('resumes no change that one peer alone claims to have survived', async () => {
   const site = await openSite({ peers: 3 });
-  const step = { index: 2, of: 9, id: 'launch', sent: 'this' } as const;
+  const step = { index: 2, of: 9, place: { index: 2, of: 9 }, id: 'launch', sent: 'this' } as const;
   const alone = { peers: [...three, h4], survivors: [h3], cluster: site.demo.cluster };
   const invented = aRecord({ ...alone, step, target: h4 });
   site.demo.testbed.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
@@ -86,7 +86,7 @@ it('resumes no change that one peer alone claims to have survived', async () => 
 
 it('never replaces the lock file of a later release', async () => {
   const site = await openSite({ peers: 3 });
-  const [place, later] = ['var/lib/weave-console/lock.json', '{"schema":3}'];
+  const [place, later] = ['var/lib/weave-console/lock.json', '{"schema":4}'];
   site.demo.testbed.machine('h3').files.write(place, later);
   const ran = await runCli([
     'unlock',
@@ -97,7 +97,7 @@ it('never replaces the lock file of a later release', async () => {
     '--config',
     site.demo.configFile,
   ]);
-  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(`${place}: it has format 3`) });
+  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(`${place}: it has format 4`) });
   const { service } = openConsole();
   expect(await service.breakLock(await service.lock(), site.demo.cluster, 'x')).toMatchObject({ ok: false });
   expect(site.demo.testbed.machine('h3').files.read(place)).toBe(later);

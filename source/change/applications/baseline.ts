@@ -8,7 +8,7 @@ import { isUnitName } from '../../host/applications/units.ts';
 import { type Container, parseSavedContainer } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
-import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
 
 // A host's baseline is what ran there at the pre-check, or when the change last stopped weave on any host. It is saved
 // state, so that whoever resumes waits for the same.
@@ -17,7 +17,6 @@ const MARKS = [
   'expected',
   'broken', // It had failed before the stop.
   'owed', // It is not back from an earlier stop.
-  'waived', // How 0.7.0 has stored an owed one that a person went on without.
 ] as const;
 
 /** Whether an application may end: a `job` may, a `service` may not, and of a `new` one only its ending can tell. */
@@ -41,7 +40,7 @@ export type ListedContainer = Listed &
 
 export type Application = (Listed & { readonly kind: 'unit' }) | ListedContainer;
 
-export const isOwed = ({ mark }: Application): boolean => mark === 'owed' || mark === 'waived';
+export const isOwed = ({ mark }: Application): boolean => mark === 'owed';
 
 export const isContainer = (application: Application) => application.kind === 'container';
 
@@ -67,9 +66,6 @@ export const baselineState = defineState({
   head: listField('baseline'),
   /** Lines of `MARK UNIT ROLE`, or of `MARK ID NAME UNIT TRAITS ROLE METHOD ADDRESS,... ALIAS...`. */
   lines: listField('applications'),
-  /** Releases up to 0.7.0 know plain containers only from these lines of `ID NAME METHOD ADDRESS,...`. */
-  attached: listField('attached'),
-  attachedCount: numberField('attached-count'),
 });
 
 const NONE = '-';
@@ -90,49 +86,38 @@ export function formatApplication(application: Application): string {
 
 const parseRole = (word?: string): Role => (word === 'new' || word === 'job' ? word : 'service');
 
-export function parseApplication(line: string, attached: readonly Container[] = []): readonly Application[] {
+export function parseApplication(line: string): readonly Application[] {
   const [word, id = '', ...rest] = line.split(' ');
   const mark = MARKS.find((candidate) => candidate === word) ?? 'expected';
   if (isUnitName(id)) return [{ kind: 'unit', mark, name: id, role: parseRole(rest[0]) }];
   const [name, unit, traits = 'ha', role, method = 'proxy', addresses = NONE, ...aliases] = rest;
-  const [own = null] = [parseSavedContainer(`${id} ${name} ${method} ${addresses}`)].flat();
+  const [attachment = null] = [parseSavedContainer(`${id} ${name} ${method} ${addresses}`)].flat();
   return parseContainerRef(id, name, unit).map((container) => ({
     ...container,
     kind: 'container',
     mark,
     role: parseRole(role),
     hasCheck: traits.includes('h'),
-    attachment: traits.includes('a') ? (attached.find((one) => one.id === id) ?? own) : null,
+    attachment: traits.includes('a') ? attachment : null,
     aliases,
   }));
 }
 
 const NO_LINES: readonly string[] = [];
 
-const parseApplications = memoize(
-  (lines: readonly string[], attachedLines: readonly string[], stop: Baseline['stop']) => {
-    const attached = attachedLines.flatMap(parseSavedContainer);
-    const mark = stop === 'elsewhere' ? 'owed' : 'expected';
-    const parse = (all: readonly string[]) => all.flatMap((line) => parseApplication(line, attached));
-    return mergeApplications(
-      parse(lines),
-      parse(attached.map(({ id, name }) => `${mark} ${id} ${name} - -a`)),
-    );
-  },
-);
+const parseApplications = memoize((lines: readonly string[]) => lines.flatMap(parseApplication));
 
 /** Returns the baseline of a host; null if the change has none there. */
 export function savedBaseline(saved: SavedState, id: HostAddress): Baseline | null {
-  const { head, lines, attached, attachedCount = 0 } = baselineState.read(saved, id);
-  if (head === undefined && attachedCount === 0) return null;
-  const [word, stoppedAt, backAt, partial] = head ?? [];
-  const stop = STOPS.find((candidate) => candidate === word) ?? 'open';
+  const { head, lines } = baselineState.read(saved, id);
+  if (head === undefined) return null;
+  const [word, stoppedAt, backAt, partial] = head;
   return {
-    stop,
+    stop: STOPS.find((candidate) => candidate === word) ?? 'open',
     stoppedAt: parseInteger(stoppedAt) ?? 0,
     backAt: parseInteger(backAt),
-    applications: parseApplications(lines ?? NO_LINES, attached ?? NO_LINES, stop),
-    isPartial: Boolean(partial || (head && !lines) || (attachedCount !== 0 && !attached)),
+    applications: parseApplications(lines ?? NO_LINES),
+    isPartial: Boolean(partial) || !lines,
   };
 }
 
@@ -142,15 +127,10 @@ const cutOffContainers = ({ stop, applications }: Baseline): readonly ListedCont
 
 export function saveBaseline(baseline: Baseline, id: HostAddress): SavedState {
   const { stop, stoppedAt, backAt, applications, isPartial } = baseline;
-  const attached = cutOffContainers(baseline).map(
-    (one) => `${one.id} ${one.name} ${formatAttachment(one.attachment)}`,
-  );
   return baselineState.write(
     {
       head: [stop, `${stoppedAt}`, `${backAt ?? NONE}`, ...(isPartial ? ['partial'] : [])],
       lines: applications.map(formatApplication),
-      attached,
-      attachedCount: attached.length,
     },
     id,
   );

@@ -43,12 +43,10 @@ export function formatHostLists(saved: SavedState, ids: readonly HostAddress[], 
 
 /** Returns the state for the lock record once these hosts have their files. The others may have older ones. */
 export function withoutHostLists(saved: SavedState, ids: readonly HostAddress[]): SavedState {
-  // A host may be rebooting in its turn. This much also makes an earlier release ask about it.
+  // A host may be rebooting in its turn.
   const turns = saveEach(ids, (id) => {
-    const { head, attachedCount } = baselineState.read(saved, id);
-    return savedBaseline(saved, id)?.stop === 'elsewhere'
-      ? {}
-      : baselineState.write({ head, attachedCount }, id);
+    const { head } = baselineState.read(saved, id);
+    return savedBaseline(saved, id)?.stop === 'elsewhere' ? {} : baselineState.write({ head }, id);
   });
   return {
     ...withoutFields(

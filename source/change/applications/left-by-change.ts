@@ -42,7 +42,7 @@ function captureContainers(context: CheckContext, id: HostAddress): SavedState {
   const mayBeLeft = (before: Application) =>
     isContainer(before) &&
     containers.some((one) => one.id === before.id && (isRunning(one) || one.startedAt < at));
-  const ran = lines.flatMap((line) => parseApplication(line)).filter(mayBeLeft);
+  const ran = lines.flatMap(parseApplication).filter(mayBeLeft);
   const actions = revivalOf({ ...context, saved: { ...context.saved, ...asBaseline(ran) } }, id);
   const left = ran.filter(({ name }) => actions.some((action) => action.name === name));
   return left.length > 0 ? asBaseline(left) : {};

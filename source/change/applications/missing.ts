@@ -19,9 +19,9 @@ export type Missing = Comparison & {
 const unitOf = (application: Application) => (application.kind === 'container' ? application.unit : null);
 
 function responseTo({ saved }: CheckContext, { host, application, current }: Comparison, { state }: Absence) {
-  const { name, mark } = application;
+  const { name } = application;
   if (state === 'lost' || state === 'deleted') return isOwed(application) ? 'none' : 'ask';
-  if (mark === 'waived' || isAccepted(saved, { host, name })) return 'none';
+  if (isAccepted(saved, { host, name })) return 'none';
   if (isWaived(saved, host, name) || isWaived(saved, host, unitOf(application)))
     return state === 'unproved' || state === 'unknown' ? 'none' : 'warn';
   // Before the first stop, a failure is not the change's doing, so nothing says that it will pass.

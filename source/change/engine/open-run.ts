@@ -129,9 +129,7 @@ type ResumePoint = {
 
 const findResumePoint = (steps: readonly Step[], recordedStep: LockStep): ResumePoint => {
   const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
-  // Up to 0.6.0, the traffic test came before an urgent step. Its record must not make that step count as done.
-  const mayLackUrgentStep = recordedStep.sent === 'nothing' && steps[recordedIndex - 1]?.isUrgent;
-  if (recordedIndex < 0 || mayLackUrgentStep) return { recordedIndex: -1, startsAgain: true };
+  if (recordedIndex < 0) return { recordedIndex, startsAgain: true };
   // The record names the host to copy files from. A compromised peer could have forged that, so if a copy is still
   // to come, the pre-check must choose the host again.
   const hasCopyToCome = steps.slice(recordedIndex).some((step) => commandOf(step)?.file?.isCopy);

@@ -1,7 +1,7 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { type Handover, shortenForHandover } from '../../journal/handover.ts';
-import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
+import { type LockRecord, mayHaveChanged } from '../../lock/record.ts';
 import { mayHaveRunInJob } from '../engine/job.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps, runsOwnCommand } from '../engine/run-update.ts';
@@ -72,10 +72,7 @@ export const buildHandover = (run: Run, log: readonly JournalEntry[]): Handover 
   };
 };
 
-/**
- * Returns the handover in a lock record. Earlier releases wrote only the step number, from which one is then
- * derived.
- */
+/** Returns the handover in a lock record. If that is missing or damaged, the number of the step stands in. */
 export const handoverFromLock = ({ who, step }: LockRecord): Handover => {
   if (step?.handover !== undefined) {
     const { people } = step.handover;
@@ -84,7 +81,7 @@ export const handoverFromLock = ({ who, step }: LockRecord): Handover => {
       people: people.at(-1) === who ? people : shortenForHandover([...people, who]),
     };
   }
-  const { index, of } = step === null ? { index: 0, of: 0 } : stepPosition(step);
+  const { index, of } = step?.place ?? { index: 0, of: 0 };
   const steps = (first: number, last: number) => {
     if (first > last) return [];
     return [first === last ? `step ${first}` : `steps ${first} to ${last}`];

@@ -48,30 +48,15 @@ const buildChecklist = ({
   };
 };
 
-/** Adds a host to the cluster, as *Adding a Peer* in Weave's guide describes. */
+/** Adds hosts to the cluster, as *Adding a Peer* in Weave's guide describes. */
 export const addPeer = defineProcedure({
   kind: 'add-peer',
   command: 'add',
   description: 'add one host or several to the cluster',
+  phrase: (host, newHosts) => `add ${host === null ? 'a peer' : listNames([host, ...newHosts])}`,
   scope: 'spare',
+  newHosts: 'any',
   key: { name: 'a' },
-  effect: 'adds',
-  params: joinParams,
-  build: buildChecklist,
-});
-
-/**
- * Adds several hosts in one change. It has a kind of its own, because earlier releases would resume it for
- * one host.
- */
-export const addSeveralPeers = defineProcedure({
-  kind: 'add-peers',
-  command: 'add',
-  description: 'add several hosts to the cluster',
-  phrase: (host, newHosts) => `add ${host === null ? 'peers' : listNames([host, ...newHosts])}`,
-  scope: 'spare',
-  newHosts: 'several',
-  isChosen: ({ newHosts = [] }) => newHosts.length > 0,
   effect: 'adds',
   params: joinParams,
   build: buildChecklist,

@@ -65,7 +65,7 @@ import { warn } from '../checks/result.ts';
 import { capturePriming, hasFinishedStart, startsOrAwaitsQuorum } from '../checks/service/first-start.ts';
 import { unitCanBeEnabled, unitLoaded } from '../checks/service/service.ts';
 import { scriptWorks, willStillStart } from '../checks/service/start.ts';
-import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
+import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { asBatch, checkStep, finalCheck, preCheck, step } from '../steps/builders.ts';
@@ -78,7 +78,7 @@ import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import { undoByHand } from '../steps/undo.ts';
 import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
-import { type CreateChoice, choosesNetwork, createParams } from './params/create.ts';
+import { type CreateChoice, createParams } from './params/create.ts';
 
 /** Returns the hosts' weave scripts if all have the same version. Otherwise none: a person must choose one. */
 const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
@@ -328,14 +328,3 @@ export const createCluster = defineProcedure({
   params: createParams,
   build: buildChecklist,
 });
-
-/**
- * Creates a cluster with a chosen IP range, password or network. It is stored under another `kind`, because an
- * earlier release of the console would resume a `bootstrap` and ignore these choices.
- */
-export const createClusterWithChoices = {
-  ...createCluster,
-  kind: 'bootstrap-network',
-  key: undefined,
-  isChosen: ({ args = {} }) => choosesNetwork(args),
-} as const satisfies ProcedureSpec;

@@ -1,11 +1,10 @@
 import type { ClusterView, RunningChange } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import type { Arguments } from '../params.ts';
 import type { NamedHosts, ProcedureSpec } from '../procedure.ts';
-import { addPeer, addSeveralPeers } from './add.ts';
+import { addPeer } from './add.ts';
 import { adoptCluster } from './adopt.ts';
-import { createCluster, createClusterWithChoices } from './create.ts';
+import { createCluster } from './create.ts';
 import { healSplit } from './heal.ts';
 import { movePeer } from './move.ts';
 import { removePassword, setPassword } from './password.ts';
@@ -25,10 +24,8 @@ import { rollBackUpgrade, upgradeWeave } from './upgrade.ts';
 /** Every procedure, in the order of the help. */
 const declaredProcedures = [
   createCluster,
-  createClusterWithChoices,
   primePeer,
   addPeer,
-  addSeveralPeers,
   removePeer,
   removeDeadPeer,
   replacePeer,
@@ -60,10 +57,10 @@ export const procedures = Object.fromEntries(declaredProcedures.map((spec) => [s
 /** The stored names of all procedures. */
 export const changeKinds: readonly ChangeKind[] = declaredProcedures.map(({ kind }) => kind);
 
-/** Whether this release knows a procedure that a log or a lock record names. */
+/** Whether a word from a log or a lock record names a procedure. */
 export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(procedures, word);
 
-/** Returns the declaration of a procedure that a log or a lock record names, if this release knows it. */
+/** Returns the declaration of a procedure that a log or a lock record names, if there is one. */
 export const findProcedure = (kind: string): ProcedureSpec<ChangeKind> | undefined =>
   isChangeKind(kind) ? procedures[kind] : undefined;
 
@@ -71,11 +68,7 @@ export const findProcedure = (kind: string): ProcedureSpec<ChangeKind> | undefin
  * Chooses among the procedures that share the command of `kind`. For example, `replace` has one for a running peer and
  * one for a dead peer. The first whose `isChosen` applies wins, and otherwise `kind` itself.
  */
-export const chooseKind = (
-  kind: ChangeKind,
-  hosts: NamedHosts & { readonly args?: Arguments },
-  view: ClusterView,
-): ChangeKind =>
+export const chooseKind = (kind: ChangeKind, hosts: NamedHosts, view: ClusterView): ChangeKind =>
   changeKinds.find(
     (other) =>
       procedures[other].command === procedures[kind].command && procedures[other].isChosen?.(hosts, view),

@@ -6,7 +6,6 @@ import { hasNoOldWeaveData } from '../checks/membership/new-hosts.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { majorityAnswers } from '../checks/membership/peers.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
-import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { joinCluster } from '../steps/join.ts';
@@ -19,13 +18,6 @@ import { peerNameChoice, replaceParams } from './params/peer-name.ts';
 
 // Replacing a dead peer interleaves two changes. `dead` has the parts that give its container addresses to another peer
 // by `weave rmpeer`. `join` has those that configure and start the new host.
-
-/**
- * Records the order of the steps, which must not change on resume: all steps before the current one count as done.
- * New changes set `forgetsLate`, and run `weave forget` for the dead host after starting the new host.
- * Changes begun by version 0.2.0 of the console lack the flag, and run it before.
- */
-const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 
 /**
  * Builds the steps that replace a dead peer. Weave starts on the new host only after rmpeer, because that host may get
@@ -47,10 +39,6 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     addressChoice: plan.params,
   });
   const dead = reclaimDeadPeer(plan, isReinstalled);
-  const forgetEarly = (saved: SavedState) =>
-    orderState.read(saved).forgetsLate ? [] : forgetSteps(plan, saved);
-  const forgetLate = (saved: SavedState) =>
-    orderState.read(saved).forgetsLate ? forgetSteps(plan, saved) : [];
   return {
     title: isReinstalled
       ? msg`Replace ${hostRef(deadHost)} with its new installation`
@@ -74,13 +62,12 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
         saveState: (context) => ({
           ...dead.saveState(context),
           ...join.saveState(context),
-          ...orderState.write({ forgetsLate: true }),
         }),
       }),
       ...join.configure(saved),
       ...dead.steps(saved, join.startChecks(saved)),
       // Put the new host in place of the dead one in each peer's PEERS list.
-      ...unlessReinstalled([...unlistSteps(plan, saved), ...forgetEarly(saved)]),
+      ...unlessReinstalled(unlistSteps(plan, saved)),
       ...join.start(saved, {
         preconditions: [noPeerSeesDeadHost(deadHost, remainingPeers)],
         saveState: (context) => captureReusedName(context, newHost),
@@ -88,7 +75,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       // The peers have marked the dead peer's name as removed. If the new host got that name, the mark must go.
       ...others.map((peer) => unmarkReusedNameStep(peer, newHost)),
       // Update whom the running peers dial, and disable weave on the dead host if it has come back meanwhile.
-      ...unlessReinstalled([...tidyUp(forgetLate(saved), join.connect(saved)), dead.disableAgain]),
+      ...unlessReinstalled([...tidyUp(forgetSteps(plan, saved), join.connect(saved)), dead.disableAgain]),
       finalCheck({
         preconditions: [
           ...dead.nameIsGone([...others, ...join.hosts]).map(unlessNameReused),

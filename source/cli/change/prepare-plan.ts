@@ -114,7 +114,7 @@ export const preparePlan = async (
 ): Promise<Plan> => {
   const hosts = resolveHosts(kind, words, inventory, view);
   const params = resolvedParams ?? (await resolveParams(kind, args, { inventory, view, read, reachHost }));
-  const chosen = chooseKind(kind, { ...hosts, args }, view);
+  const chosen = chooseKind(kind, hosts, view);
   const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
   const readHost = createHostReader(procedure, read, clock);

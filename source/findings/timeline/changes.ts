@@ -11,7 +11,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseAuditLog, parseLockNote } from '../../lock/note.ts';
-import { formatStepPosition, stepPosition } from '../../lock/record.ts';
+import { formatStepPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
 
 // Makes a timeline entry of each change. A change holds a cluster-wide lock, and a `LockNote` records that somebody
@@ -110,7 +110,7 @@ export function outcomeOf(
   const record = lock?.record;
   if (record?.id !== last.id) return { severity: 'info', text: 'result not known' };
   if (lock?.kind === 'held') return { severity: 'info', text: 'running' };
-  const place = record.step === null ? '' : formatStepPosition(stepPosition(record.step));
+  const place = record.step === null ? '' : formatStepPosition(record.step.place);
   return { severity: 'warning', text: place === '' ? 'paused' : `paused at ${place}` };
 }
 

@@ -19,7 +19,7 @@ import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LockEvidence } from '../../lock/consent.ts';
 import type { ChangeNotice } from '../../lock/notice.ts';
-import { formatStepPosition, type LockRecord, stepPosition } from '../../lock/record.ts';
+import { formatStepPosition, type LockRecord } from '../../lock/record.ts';
 import type { LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 import { whyNotResumable } from './resumable.ts';
@@ -167,7 +167,7 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
     own: hasKnownOwner(view) ? view.whose !== 'other' : null,
     procedure: (record ?? (notice === 'unfinished' ? null : notice))?.procedure ?? null,
     target: record?.target ?? null,
-    step: record?.step ? { ...stepPosition(record.step), id: record.step.id } : null,
+    step: record?.step ? { ...record.step.place, id: record.step.id } : null,
     why: 'why' in view ? view.why : null,
   };
 };
@@ -184,7 +184,7 @@ export const describeLockedChange = (
   const work = isChangeKind(procedure)
     ? describeChangeKind(procedure, host, newHosts?.map(nameOf))
     : `${procedure} ${host ?? ''}`.trim();
-  const position = step === null ? '' : formatStepPosition(stepPosition(step));
+  const position = step === null ? '' : formatStepPosition(step.place);
   const place = position === '' ? 'nothing was changed yet' : position;
   return reason === '' ? `${work}: ${place}` : `${work}: ${place} (${reason})`;
 };

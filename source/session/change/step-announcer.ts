@@ -3,8 +3,6 @@ import { stateToRecord } from '../../change/engine/record-state.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { buildTasks, taskPosition } from '../../change/engine/tasks.ts';
 import { buildHandover } from '../../change/history/handover.ts';
-import { runsHooks } from '../../change/hooks/state.ts';
-import { changeState } from '../../change/saved-state.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
@@ -61,8 +59,6 @@ export const createStepAnnouncer = (
         id: step,
         sent,
         notes: boundedNotes(notes),
-        ...(changeState.read(run.saved).leftOutHosts && { needsNewerReader: true }),
-        ...(runsHooks(run.saved) && { runsHooks: true }),
         handover: buildHandover(run, entries),
       },
       ANNOUNCE_TIMEOUT * (run.context ? waitFactor(run.context.view) : 1),

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { systemClock } from '../../../source/disk/clock.ts';
-import { parseLockRecord } from '../../../source/lock/record.ts';
+import { parseLockRecord } from '../../../source/lock/parse-record.ts';
 import { LOCK_TIMING } from '../../../source/lock/state.ts';
 import type { HeldLock } from '../../../source/session/lock/held-lock.ts';
 import { createLockClient, type LockClient } from '../../../source/session/lock/lock-client.ts';
@@ -76,7 +76,10 @@ const use = async (lock: HeldLock, { links }: Racer): Promise<void> => {
   lock.subscribe(({ kind }) => {
     if (kind !== 'held') gone();
   });
-  if (random() < 0.4 && (await lock.announce({ index: 1, of: 1, id: 'one', sent: 'this' }))) {
+  if (
+    random() < 0.4 &&
+    (await lock.announce({ index: 1, of: 1, place: { index: 1, of: 1 }, id: 'one', sent: 'this' }))
+  ) {
     for (const [peer, link] of links) {
       const fence = lock.fenceOf(peer);
       if (!fence.ok) continue;

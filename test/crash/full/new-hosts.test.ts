@@ -32,7 +32,7 @@ const reinstalled = { kind: 'replace-reinstalled-peer', target: h3, newHosts: [h
 
 const cases: Readonly<Record<string, Case>> = {
   'adding two hosts': {
-    change: { kind: 'add-peers', target: h3, newHosts: [h4] },
+    change: { kind: 'add-peer', target: h3, newHosts: [h4] },
     demo: { peers: 2 },
     steps: [
       ...[h3, h4].flatMap((host) => [`write-file:${host}`, `unit:${host}`]),

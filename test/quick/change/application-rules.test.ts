@@ -9,6 +9,7 @@ import {
 import { waiveApplications } from '../../../source/change/applications/wait.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
 import { knownValue } from '../../../source/host/facts/known.ts';
+import { migrateRecord } from '../../../source/lock/migrate.ts';
 import {
   applicationsOf,
   exitEvent,
@@ -34,6 +35,7 @@ import {
   weave,
 } from '../../support/plans/applications.ts';
 import { textOf } from '../../support/plans/messages.ts';
+import { lockRecord } from '../../support/plans/played-change.ts';
 import { five, maintenanceOf } from '../../support/plans/steps.ts';
 
 describe('after the start', () => {
@@ -536,15 +538,17 @@ describe('after the start', () => {
     expect(verdicts).toMatchObject([{ dueIn: 3_000 }]);
   });
 
-  it('the two lists of 0.7.0 are read as one, with its decisions', () => {
+  it('the two lists of a record of format 2 are read as one, with its decisions', () => {
     const [a, b, c] = ['a', 'b', 'c'].map((name) => `${container(name).id} ${name}`);
-    const saved = {
+    const notes = {
       'application-hosts': [h2],
       [`baseline:${h2}`]: ['open', `${timeAt(0)}`, `${timeAt(10)}`],
       [`applications:${h2}`]: ['back shop.service', `expected ${a} - ha`, `waived ${b} - h-`],
       [`attached:${h2}`]: [`${a} attach 10.32.0.7/12`, `${c} proxy 10.32.0.8/12`],
       [`attached-count:${h2}`]: ['2'],
     };
+    const step = lockRecord.step && { ...lockRecord.step, notes };
+    const saved = migrateRecord({ ...lockRecord, step }).step?.notes ?? {};
     const context = contextAt(60, [...shop(), state('a', { status: 'exited 0' })]);
     expect(objections(maintain, `traffic:${h2}`, context, saved)).toBe(
       'block: The container a on h2 is not running (exit code 0). Run on h2: docker start a; weave attach 10.32.0.7/12 a\nwarn: 1 container on h2 did not come back. c no longer exists.',

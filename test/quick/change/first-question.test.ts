@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../../source/change/describe/describe.ts';
-import { resumeRun } from '../../../source/change/engine/open-run.ts';
-import { currentStep } from '../../../source/change/engine/run-update.ts';
 import { readsAllOf } from '../../../source/change/steps/reads.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import type { ProbeOptions } from '../../../source/remote/read-host.ts';
@@ -75,19 +73,6 @@ describe('before the first question', () => {
       { id: 'traffic' },
     ]);
   });
-});
-
-it.each([
-  ['by 0.6.0, before the stop', 'nothing', 'preflight', []],
-  ['after the stop', 'earlier', 'traffic', ['stop']],
-] as const)('a reset that was left at its traffic test %s is resumed', (_, sent, at, mayHaveRun) => {
-  const reset = changeOf('wipe-peer', five, 'h2');
-  const [run] = resumeRun(
-    { id: 'r1', who: 'anna', step: { index: 2, of: 9, id: 'traffic', sent } },
-    reset,
-    0,
-  );
-  expect([currentStep(run)?.id, [...run.sent]]).toEqual([at, mayHaveRun]);
 });
 
 const port = (number: number) => ({ ask: ['h1'], ports: true, portOf: () => number });

@@ -22,7 +22,6 @@ const view = {
 
 it.each<[string, ChangeKind, readonly string[], ChangeKind]>([
   ['one new host', 'add-peer', [spare], 'add-peer'],
-  ['several new hosts', 'add-peer', [spare, other], 'add-peers'],
   ['a running peer', 'replace-peer', [a, spare], 'replace-peer'],
   ['a dead peer', 'replace-peer', [dead, spare], 'replace-dead-peer'],
   ['the same address twice', 'replace-peer', [dead, dead], 'replace-reinstalled-peer'],
@@ -31,9 +30,9 @@ it.each<[string, ChangeKind, readonly string[], ChangeKind]>([
 });
 
 it.each<[string, ChangeKind, readonly string[], string | null]>([
-  ['a host twice', 'add-peers', [spare, spare], `${spare} is named twice.`],
-  ['a host by two addresses', 'add-peers', [other, alias], `${other} and ${alias} are the same machine.`],
-  ['a peer among new hosts', 'add-peers', [spare, a], `a (${a}) is already a peer of prod.`],
+  ['a host twice', 'add-peer', [spare, spare], `${spare} is named twice.`],
+  ['a host by two addresses', 'add-peer', [other, alias], `${other} and ${alias} are the same machine.`],
+  ['a peer among new hosts', 'add-peer', [spare, a], `a (${a}) is already a peer of prod.`],
   ['a peer as the new host', 'replace-peer', [a, b], `b (${b}) is already a peer of prod.`],
   ['a dead peer as the new host', 'replace-peer', [a, dead], `${dead} is already a peer of prod.`],
   [

@@ -377,7 +377,7 @@ describe('a running change', () => {
   });
 
   it('is not healthy while any of the hosts that it has added is not ready', () => {
-    const change = { kind: 'add-peers', effect: 'adds' as const, target: address(2), newHosts: [address(3)] };
+    const change = { kind: 'add-peer', effect: 'adds' as const, target: address(2), newHosts: [address(3)] };
     const built = view(withLook(hosts(4), 3, silent()), undefined, change);
     expect(describeHealth(built)).toEqual({ tone: 'warning', text: 'd: no SSH' });
     expect(contradictionIn(built)).toBeNull();

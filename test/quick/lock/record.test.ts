@@ -1,15 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { clean } from '../../../source/base/text/clean.ts';
+import { parseLockRecord } from '../../../source/lock/parse-record.ts';
 import {
   boundedNotes,
   formatStepPosition,
   type LockRecord,
   NOTES_LIMIT,
-  parseLockRecord,
   recordPrefix,
   serializeRecord,
-  stepPosition,
 } from '../../../source/lock/record.ts';
 import { aRecord } from '../../support/lock/lock-record.ts';
 
@@ -38,7 +37,7 @@ const records = fc.record<LockRecord>({
         place,
         notes: fc.record({ list: list(3), away: fc.constant([]) }),
       },
-      { requiredKeys: ['index', 'of', 'id', 'sent'] },
+      { requiredKeys: ['index', 'of', 'id', 'place', 'sent'] },
     ),
   ),
   reason: cleaned(80),
@@ -49,23 +48,34 @@ const records = fc.record<LockRecord>({
 });
 
 const withNotes = (notes: object) =>
-  serializeRecord(aRecord({ step: { index: 1, of: 2, id: 'launch', sent: 'this', notes: notes as never } }));
+  serializeRecord(
+    aRecord({
+      step: {
+        index: 1,
+        of: 2,
+        place: { index: 1, of: 2 },
+        id: 'launch',
+        sent: 'this',
+        notes: notes as never,
+      },
+    }),
+  );
 
 describe('the lock record', () => {
   // Scripts on the peers recognize our own record by its start, and other consoles read the rest.
   it('has fixed keys in a fixed order', () => {
     const record = aRecord({
-      step: { index: 2, of: 5, id: 'launch', sent: 'this' },
+      step: { index: 2, of: 5, place: { index: 2, of: 5 }, id: 'launch', sent: 'this' },
       survivors: ['10.0.0.11'],
     });
     expect(serializeRecord(record)).toBe(
-      '{"schema":2,"id":"ab12cd-lock","epoch":1,"session":"session-1","cluster":"prod","who":"anna@laptop",' +
-        '"user":"ops","version":"1.0.0","procedure":"add-peer","target":"10.0.0.16","step":{"index":2,"of":5,"id":"launch","sent":"this"},' +
+      '{"schema":3,"id":"ab12cd-lock","epoch":1,"session":"session-1","cluster":"prod","who":"anna@laptop",' +
+        '"user":"ops","version":"1.0.0","procedure":"add-peer","target":"10.0.0.16","step":{"index":2,"of":5,"place":{"index":2,"of":5},"id":"launch","sent":"this"},' +
         '"reason":"OPS-7","startedAt":"2026-11-23T12:00:00Z","beat":0,"peers":["10.0.0.11","10.0.0.12","10.0.0.13"],' +
         '"survivors":["10.0.0.11"]}',
     );
     const prefix = recordPrefix(record);
-    expect(prefix).toBe('{"schema":2,"id":"ab12cd-lock","epoch":1,"session":"session-1",');
+    expect(prefix).toBe('{"schema":3,"id":"ab12cd-lock","epoch":1,"session":"session-1",');
     for (const other of [{ id: 'ab12cd-lock2' }, { epoch: 11 }, { session: 'session-12' }])
       expect(serializeRecord(aRecord(other)).startsWith(prefix)).toBe(false);
   });
@@ -89,11 +99,7 @@ describe('the lock record', () => {
     expect(JSON.stringify(boundedNotes({ owned, more: owned })).length).toBeLessThan(NOTES_LIMIT);
   });
 
-  it('has the step number that people see. Older records only have the one per host', () => {
-    const step = { index: 4, of: 15, id: 'launch', sent: 'this' } as const;
-    expect(
-      [stepPosition({ ...step, place: { index: 3, of: 5 } }), stepPosition(step)].map(formatStepPosition),
-    ).toEqual(['step 3 of 5', 'step 4 of 15']);
+  it('has no number for the first and the last step', () => {
     expect([0, 6].map((index) => formatStepPosition({ index, of: 5 }))).toEqual(['', 'final check']);
   });
 
@@ -103,8 +109,8 @@ describe('the lock record', () => {
     ['null', 'it is not a record of weave-console'],
     ['{"schema":"1"}', 'it is not a record of weave-console'],
     [
-      '{"schema":3,"id":"x"}',
-      'it has format 3 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
+      '{"schema":4,"id":"x"}',
+      'it has format 4 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
     ],
     ['{"schema":1,"id":"x"}', 'its field id does not fit'],
     [serializeRecord(aRecord({ id: "it's; reboot" })), 'its field id does not fit'],
@@ -125,7 +131,7 @@ describe('the lock record', () => {
   });
 });
 
-it('keeps the hooks of 250 peers in a full record, in little room, and from 0.8.0', () => {
+it('keeps the hooks of 250 peers in a full record, in little room', () => {
   const peers = Array.from({ length: 250 }, (_, at) => `host-${at}.dc1.example.org`);
   const hooks = {
     'hook-ready': peers,
@@ -135,11 +141,10 @@ it('keeps the hooks of 250 peers in a full record, in little room, and from 0.8.
   };
   const filler = Object.fromEntries(peers.map((peer) => [`name:${peer}`, ['x'.repeat(100)]]));
   const notes = boundedNotes({ ...filler, ...hooks });
-  const step = { index: 1, of: 2, id: 'stop', sent: 'this', notes, runsHooks: true } as const;
+  const step = { index: 1, of: 2, place: { index: 1, of: 2 }, id: 'stop', sent: 'this', notes } as const;
   const record = { ...aRecord(), procedure: 'restart-all', peers, step };
   const text = serializeRecord(record);
   expect(notes).toMatchObject(hooks);
   expect(parseLockRecord(text)).toEqual({ kind: 'record', record });
   expect(text.length - serializeRecord({ ...record, step: null }).length).toBeLessThan(NOTES_LIMIT);
-  expect(text).toContain('"procedure":"restart-all.3.4"');
 });

@@ -26,7 +26,13 @@ const decideOn = (peerLocks: readonly PeerLock[], more: Partial<Consent> = {}) =
   });
 const shownOn = (peerLocks: readonly PeerLock[]) => takeoverOffer(decideOn(peerLocks), named(peerLocks));
 
-const at = (id: string, sent: 'nothing' | 'earlier' | 'this', index = 1) => ({ index, of: 5, id, sent });
+const at = (id: string, sent: 'nothing' | 'earlier' | 'this', index = 1) => ({
+  index,
+  of: 5,
+  place: { index, of: 5 },
+  id,
+  sent,
+});
 const record = aRecord({ peers: peersOf(3) });
 const begun = { ...record, step: at('write-list', 'this') };
 const invented = { ...begun, peers: ['p1'] };

@@ -9,7 +9,7 @@ import { loadConfig, parseConfig } from '../../../source/disk/config.ts';
 import { addHost } from '../../../source/disk/save-config.ts';
 import { readTombstone } from '../../../source/host/tombstone.ts';
 import { parseJournal } from '../../../source/journal/entry.ts';
-import { parseLockRecord } from '../../../source/lock/record.ts';
+import { parseLockRecord } from '../../../source/lock/parse-record.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 

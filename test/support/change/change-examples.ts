@@ -60,7 +60,6 @@ const deadThirdPeer = { scenario: 'dead-peer', peers: 3 } as const;
 /** An example of each kind of change. By its type, a new kind doesn't compile without one. */
 export const changeExamples: Readonly<Record<ChangeKind, ChangeExample>> = {
   'add-peer': { words: 'add h3', peersAfter: 'h1 h2 h3' },
-  'add-peers': { words: 'add h3 h4', peersAfter: 'h1 h2 h3 h4' },
   'remove-peer': { words: 'remove h3', demo: { peers: 3 }, peersAfter: 'h1 h2' },
   'reclaim-peer': { words: 'remove-dead 127.77.0.13', demo: deadThirdPeer, peersAfter: 'h1 h2' },
   'replace-peer': { words: 'replace h2 h3', peersAfter: 'h1 h3' },
@@ -84,8 +83,7 @@ export const changeExamples: Readonly<Record<ChangeKind, ChangeExample>> = {
   },
   prime: { words: 'prime h1', demo: { scenario: 'idle' }, peersAfter: 'h1 h2' },
   adopt: { words: 'adopt', demo: { scenario: 'not-uniform', peers: 3 }, peersAfter: 'h1 h2 h3' },
-  bootstrap: { words: 'create', demo: { scenario: 'fresh-hosts' }, peersAfter: 'h1 h2' },
-  'bootstrap-network': {
+  bootstrap: {
     words: 'create --range 10.64.0.0/12 --encrypt',
     demo: { scenario: 'fresh-hosts' },
     peersAfter: 'h1 h2',

@@ -26,7 +26,7 @@ if (!acquired.ok) throw new Error(JSON.stringify(acquired.result));
 const { lock } = acquired;
 // The lock is held as soon as a majority has answered. The tests expect it on every peer.
 while (lock.report().have < folders.length) await setTimeout(20);
-if (!(await lock.announce({ index: 2, of: 5, id: 'launch', sent: 'this' })))
+if (!(await lock.announce({ index: 2, of: 5, place: { index: 2, of: 5 }, id: 'launch', sent: 'this' })))
   throw new Error('the step was not announced');
 const [peer = ''] = folders;
 const command = {

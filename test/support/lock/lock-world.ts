@@ -178,7 +178,8 @@ export class LockWorld {
       version: '1',
       procedure: 'add',
       target: null,
-      step: over === undefined ? null : { index: 1, of: 3, id: 'one', sent: 'this' },
+      step:
+        over === undefined ? null : { index: 1, of: 3, place: { index: 1, of: 3 }, id: 'one', sent: 'this' },
       reason: '',
       startedAt: '',
       beat: 0,
@@ -224,7 +225,13 @@ export class LockWorld {
     const steps = Math.floor(this.random() * 4);
     let at = this.random() * 2_000;
     for (let index = 1; index <= steps; index += 1) {
-      const step = { index: index + 1, of: 5, id: `step-${index}`, sent: 'this' } as const;
+      const step = {
+        index: index + 1,
+        of: 5,
+        place: { index: index + 1, of: 5 },
+        id: `step-${index}`,
+        sent: 'this',
+      } as const;
       this.later(at, () => same() && this.give(actor, { kind: 'step', step }));
       for (let tries = 0; tries < 3; tries += 1) {
         at += this.random() * 2_000;

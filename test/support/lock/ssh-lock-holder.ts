@@ -17,7 +17,15 @@ const acquired = await lockClient.acquire(request(peers, { cluster: inventory.cl
 if (!acquired.ok) throw new Error(JSON.stringify(acquired));
 // The lock is held as soon as a majority has answered. The tests expect it on every peer.
 while (acquired.lock.report().have < peers.length) await setTimeout(20);
-if (!(await acquired.lock.announce({ index: 2, of: 9, id: 'write-list', sent: 'this' })))
+if (
+  !(await acquired.lock.announce({
+    index: 2,
+    of: 9,
+    place: { index: 2, of: 9 },
+    id: 'write-list',
+    sent: 'this',
+  }))
+)
   throw new Error('not announced');
 const [first = ''] = peers;
 const fence = acquired.lock.fenceOf(first);

@@ -98,6 +98,7 @@ export const procedureFor = (kind: ChangeRequest['kind'], target: HostAddress | 
     (kind === 'remove-peer' ? six : five).map(peer),
     target === null ? null : peer(`h${target.slice(-1)}`),
     'fae146',
+    kind.startsWith('restart') ? exampleParams(kind) : {},
   );
 
 export function playChange(

@@ -171,7 +171,6 @@ export const readArguments = (procedure: Procedure, address: string, id?: string
 /** The hosts that a command of this kind names after its target. */
 export const exampleNewHosts = (kind: ChangeKind, target: string | null): readonly string[] => {
   if (kind === 'replace-reinstalled-peer') return [target ?? ''];
-  if (kind === 'add-peers') return ['h7', 'h8'];
   return procedures[kind].command === 'replace' ? ['h6'] : [];
 };
 

@@ -10,7 +10,7 @@ const [h1 = '', h2 = '', h3 = '', h4 = '', h5 = ''] = addresses(5);
 
 it('ends in a complete cluster, as the docs say, if the second new host dies for good', async () => {
   const site = await openSite({ peers: 3 });
-  const request = { kind: 'add-peers', target: h4, newHosts: [h5], reason: '' } as const;
+  const request = { kind: 'add-peer', target: h4, newHosts: [h5], reason: '' } as const;
   const change = await begin(openConsole(), request);
   const isLast = (step: string) => step === `launch:${h5}`;
   const paused = await drive(change, {

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { listJournals, loadJournal } from '../../../source/disk/journal.ts';
-import { parseLockRecord, serializeRecord } from '../../../source/lock/record.ts';
+import { parseLockRecord } from '../../../source/lock/parse-record.ts';
+import { serializeRecord } from '../../../source/lock/record.ts';
 import type { ChangeRequest, Refusal, TypedConsent } from '../../../source/session/change/model.ts';
 import type { TestConsole } from '../../support/change/change-console.ts';
 import { fileOn, folderOn } from '../../support/change/change-site.ts';
@@ -130,7 +131,7 @@ describe('two peers, one of them dead', () => {
   });
 
   it('allow to force the lock open after another change, but not to resume that change', async () => {
-    const step = { index: 2, of: 8, id: 'reset', sent: 'this' } as const;
+    const step = { index: 2, of: 8, place: { index: 2, of: 8 }, id: 'reset', sent: 'this' } as const;
     const peers = [h1, h2];
     const left = aRecord({ procedure: 'remove-peer', target: h2, step, peers, cluster: 'demo-dead-peer' });
     site.demo.testbed.machine('h1').files.write(lockFile, serializeRecord(left), 0o600);

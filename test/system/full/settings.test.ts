@@ -121,7 +121,7 @@ it('the plan of a password tells of a password in the unit', async () => {
 it('create gives a new cluster the chosen range and a password', async () => {
   const site = await openSite({ peers: 3, scenario: 'fresh-hosts' });
   const args = { range: '10.50.0.0/16', typed: new Secret(ODD) };
-  expect(await run(openConsole(), request('bootstrap-network', args), anyWarning)).toMatchObject({
+  expect(await run(openConsole(), request('bootstrap', args), anyWarning)).toMatchObject({
     how: 'finished',
   });
   expect(running(site)).toMatchObject(three.map(() => ({ range: '10.50.0.0/16', password: ODD })));

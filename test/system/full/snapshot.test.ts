@@ -23,6 +23,7 @@ beforeAll(async () => {
     step: {
       index: 1,
       of: 3,
+      place: { index: 1, of: 3 },
       id: 'file:127.77.0.11',
       sent: 'this',
       notes: { file: ['ab'.repeat(32), 'note-ibis'] },

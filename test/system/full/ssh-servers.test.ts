@@ -41,7 +41,7 @@ const maintain = async (peer: HostConfig, parts: Parameters<typeof fleetOf>[1] =
     const { lock } = await vi.waitFor(take, { timeout: 150_000 });
     const poller = createHostPoller(fleet.peer(peer.address), peer, systemClock);
     const [look, probe] = await Promise.all([poller.poll(), poller.read()]);
-    await lock.announce({ index: 1, of: 1, id: 'write', sent: 'this' });
+    await lock.announce({ index: 1, of: 1, place: { index: 1, of: 1 }, id: 'write', sent: 'this' });
     const fence = lock.fenceOf(peer.address);
     if (!fence.ok) throw new Error(fence.why);
     const word = `it's 100% "a\\\\b" !! $HOME\nsecond line`;

@@ -72,10 +72,6 @@ const rangeOf = ({ range }: Arguments) => (typeof range === 'string' ? requireRa
 const wantsPassword = (args: Arguments): boolean =>
   Boolean(args.encrypt || args.askPassword || args.typed) || args.passwordFile !== undefined;
 
-/** Whether these arguments set the range, the encryption or the hosts' network. */
-export const choosesNetwork = (args: Arguments): boolean =>
-  args.range !== undefined || args.network !== undefined || wantsPassword(args);
-
 const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
   no: { noEncrypt: true },
   yes: {},

@@ -1,4 +1,4 @@
-import { defineParams, type ParamsSpec } from '../../params.ts';
+import { defineParams } from '../../params.ts';
 import type { Checklist } from '../../procedure.ts';
 
 const declared = defineParams({
@@ -13,11 +13,9 @@ const declared = defineParams({
   parse: ({ maintenance }) => ({ pauseForReboot: maintenance }),
 });
 
-/** The parameters of a restart. Earlier releases saved none, and always waited for work on the host. */
-export const restartParams: ParamsSpec<{ readonly pauseForReboot: boolean }> = {
+export const restartParams = {
   ...declared,
   usage: 'restart: one host at a time.',
-  restore: (stored) => declared.restore(stored) ?? { pauseForReboot: true },
 };
 
 /** Returns the choice in the plan of a restart, which adds or drops the wait for work on the host. */

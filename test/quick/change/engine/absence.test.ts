@@ -10,7 +10,6 @@ import { buildHandover } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import { changeState } from '../../../../source/change/saved-state.ts';
 import { partialRetryTitle } from '../../../../source/change/steps/step.ts';
-import { parseLockRecord, serializeRecord } from '../../../../source/lock/record.ts';
 import { header } from '../../../../source/ui/header.ts';
 import { plainText } from '../../../../source/ui/text/spans.ts';
 import { host, notInspected, stepOf } from '../../../support/cluster/world.ts';
@@ -150,14 +149,6 @@ describe('giving a change up', () => {
   });
 });
 
-it('stores a record that earlier releases would misread under a procedure that they do not know', () => {
-  const step = { index: 2, of: 9, id: 'reset', sent: 'this', needsNewerReader: true } as const;
-  const text = serializeRecord({ ...lockRecord, step });
-  expect(JSON.parse(text)).toMatchObject({ schema: 2, procedure: 'add-peer.2' });
-  expect(parseLockRecord(text)).toEqual({ kind: 'record', record: { ...lockRecord, step } });
-  expect(JSON.parse(serializeRecord(lockRecord)).procedure).toBe('add-peer');
-});
-
 /** Continues a change on another machine. `sent` says whether the command of its step may have run. */
 function resumed(change: PlayedChange, sent: 'earlier' | 'this'): PlayedChange {
   const { run, steps, log } = change.snapshot();
@@ -165,6 +156,7 @@ function resumed(change: PlayedChange, sent: 'earlier' | 'this'): PlayedChange {
   const step = {
     index: run.at,
     of: steps.length,
+    place: { index: run.at, of: steps.length },
     id,
     sent,
     notes: stateToRecord(run),

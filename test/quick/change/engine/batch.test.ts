@@ -108,6 +108,7 @@ describe('an edit that restarts nothing', () => {
     const step = {
       index: run.at + 1,
       of: run.phases.length,
+      place: { index: run.at + 1, of: run.phases.length },
       id: list('h2'),
       sent: 'this',
       notes: stateToRecord(run),

@@ -140,7 +140,7 @@ const sent = (...steps: Step[]) => {
 const resume = (steps: readonly Step[], id: string, sent: LockStep['sent'] = 'earlier', saved = {}) =>
   drive(
     resumeRun(
-      { id: 'r', who: 'anna', step: { index: 1, of: 1, id, sent, notes: saved } },
+      { id: 'r', who: 'anna', step: { index: 1, of: 1, place: { index: 1, of: 1 }, id, sent, notes: saved } },
       procedureOf(...steps),
       0,
     ),

@@ -10,7 +10,7 @@ import { buildChangeRecord, type ChangeRecord } from '../../../../source/change/
 import { procedures } from '../../../../source/change/procedures/index.ts';
 import { formatJournalLine, parseJournal } from '../../../../source/journal/entry.ts';
 import { shortenForHandover } from '../../../../source/journal/handover.ts';
-import { parseLockRecord } from '../../../../source/lock/record.ts';
+import { parseLockRecord } from '../../../../source/lock/parse-record.ts';
 import { unitText } from '../../../../source/remote/unit.ts';
 import { fileOf, host, peer, spareOf, traced, unitFileOf } from '../../../support/cluster/world.ts';
 import {
@@ -52,7 +52,7 @@ const lockOf = (
     saved: stateToRecord(run),
     handover,
   };
-  const read = parseLockRecord(JSON.stringify({ schema: 2, ...lockRecord, step }));
+  const read = parseLockRecord(JSON.stringify({ schema: 3, ...lockRecord, step }));
   if (read.kind !== 'record') throw new Error(JSON.stringify(read));
   return read.record;
 };

@@ -19,7 +19,7 @@ import { changeOf, five, including, issues, missing, six, worldAt } from '../../
 
 const spares = ['h6', 'h7', 'h8'];
 const eight = [...five, ...spares];
-const add = changeOf('add-peers', five, 'h6', ['h7', 'h8']);
+const add = changeOf('add-peer', five, 'h6', ['h7', 'h8']);
 const healthy = worldAt('18-golden-add/0-before');
 type Hosts = NonNullable<NonNullable<Parameters<typeof healthy>[0]>['hosts']>;
 
@@ -96,7 +96,7 @@ it('connects a peer to all new hosts with one command', () => {
 it('needs a link from each new host to those that joined before it', () => {
   const joined = worldAt('19-golden-remove/1-before', six)();
   expect(missing(add, `launch:${host('h6')}`, joined, saved)).toBe('');
-  const reversed = changeOf('add-peers', five, 'h7', ['h6']);
+  const reversed = changeOf('add-peer', five, 'h7', ['h6']);
   expect(missing(reversed, `launch:${host('h6')}`, joined, saved)).toContain('unknown joined');
 });
 
@@ -104,7 +104,7 @@ it.each([
   ['starts at the pre-check while files are still to be copied', `write-file:${host('h8')}`, 'preflight'],
   ['goes on in place once weave may run on a new host', `launch:${host('h7')}`, `launch:${host('h7')}`],
 ])('a resume %s', (_, id, expected) => {
-  const step = { index: 1, of: 1, id, sent: 'earlier', notes: saved } as const;
+  const step = { index: 1, of: 1, place: { index: 1, of: 1 }, id, sent: 'earlier', notes: saved } as const;
   const [run] = resumeRun({ id: 'r1', who: 'anna', step }, add, 0);
   expect(add.steps(run.saved)[run.at]?.id).toBe(expected);
 });

@@ -126,7 +126,7 @@ describe('replacing a dead peer', () => {
 
   it('configures the new host first, and starts it only after rmpeer', () => {
     expect(order(replace)).toBe(
-      'preflight traffic write-file unit evidence disable mark rmpeer list forget launch prime unmark connect disable-again summary',
+      'preflight traffic write-file unit evidence disable mark rmpeer list launch prime unmark forget connect disable-again summary',
     );
   });
 

@@ -1,14 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../../source/base/text/secret.ts';
 import type { Arguments, Lookups, StoredParams } from '../../../../source/change/params.ts';
-import { chooseKind } from '../../../../source/change/procedures/index.ts';
 import { createParams } from '../../../../source/change/procedures/params/create.ts';
 import { passwordParams } from '../../../../source/change/procedures/params/password.ts';
 import { restartParams } from '../../../../source/change/procedures/params/restart.ts';
 import { setParams } from '../../../../source/change/procedures/params/set.ts';
 import { boundedNotes } from '../../../../source/lock/record.ts';
 import { nearestSetting } from '../../../../source/weave/settings.ts';
-import { passwords, worldAt } from '../../../support/plans/steps.ts';
+import { passwords } from '../../../support/plans/steps.ts';
 
 const lookups = { passwords } as Lookups;
 const set = (args: Arguments) => {
@@ -170,20 +169,10 @@ describe('the arguments of create', () => {
       { range, noEncrypt: true },
     ]);
   });
-
-  it.each([
-    ['none', {}, 'bootstrap'],
-    ['a range', { range: '10.50.0.0/16' }, 'bootstrap-network'],
-    ['encryption', { encrypt: true }, 'bootstrap-network'],
-  ])('with %s are stored as a kind that an earlier release resumes only if it can', (_, args, kind) =>
-    expect(chooseKind('bootstrap', { target: null, args }, worldAt('01-launched-idle')().view)).toBe(kind),
-  );
 });
 
 it.each([
-  ['this release', { 'arg:maintenance': [] }, false],
-  ['this release with --maintenance', { 'arg:maintenance': ['true'] }, true],
-  ['an earlier release', {}, true],
-])('a restart of %s waits for work on the host: %j %s', (_, saved, pauseForReboot) =>
-  expect(restartParams.restore({ saved })).toEqual({ pauseForReboot }),
-);
+  ['without options', { 'arg:maintenance': [] }, { pauseForReboot: false }],
+  ['with --maintenance', { 'arg:maintenance': ['true'] }, { pauseForReboot: true }],
+  ['whose arguments are lost', {}, undefined],
+])('restores a restart %s', (_, saved, params) => expect(restartParams.restore({ saved })).toEqual(params));

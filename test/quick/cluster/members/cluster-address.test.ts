@@ -256,7 +256,14 @@ describe('a change that is resumed', () => {
     procedure: 'add-peer',
     target: 'new',
     peers: ['10.0.0.1', '10.0.0.2', 'new'],
-    step: { index: 1, of: 4, id: 'launch', sent: 'this' as const, notes: { entry: ['10.0.0.3'] } },
+    step: {
+      index: 1,
+      of: 4,
+      place: { index: 1, of: 4 },
+      id: 'launch',
+      sent: 'this' as const,
+      notes: { entry: ['10.0.0.3'] },
+    },
   };
   const logins = ['192.168.0.1', '192.168.0.2', '192.168.0.3'];
   const peers = peersOf('two networks');

@@ -534,7 +534,7 @@ describe('an observer', () => {
 
   it('is only a line of the plan where the peers restart one by one', () => {
     const inventory = { cluster: 'c', hosts: allHosts(view).map(({ peer }) => peer) };
-    const plan = planChange('restart-all', null, { inventory, view }, { saved: {} });
+    const plan = planChange('restart-all', null, { inventory, view });
     if (typeof plan === 'string') throw new Error(plan);
     const page = planPage(plan, { now: view.at, view, readings: new Map(), saved: {} });
     expect(page.filter((line) => line.includes('observers'))).toEqual([

@@ -56,7 +56,8 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   expect(advice({ firstAid: 'Stop it.' }, free)).toBe('Fix it.');
   const afterwards = expect.stringMatching(/Resume it first: u\. If that doesn't help: Fix it\.$/);
   expect(advice({ id: 'not-in-config', aliases: ['h7', `${record.target}1`] })).toEqual(afterwards);
-  const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
+  const notes = { 'arg:maintenance': [] };
+  const step = { index: 2, of: 9, place: { index: 2, of: 9 }, id: 'swap:h1', sent: 'this', notes } as const;
   const upgrade: LockDecision = {
     ...left,
     record: { ...record, procedure: 'restart-all', target: null, step },

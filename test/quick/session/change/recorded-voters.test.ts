@@ -29,6 +29,7 @@ describe('a resumed remove-dead, whose record has a voter that is no host of the
         id: 'rmpeer',
         index: 3,
         of: 9,
+        place: { index: 3, of: 9 },
         sent: 'this',
         notes: changeState.write({ peerList }),
       },

@@ -11,6 +11,7 @@ import { down, facts, hostState, problem, silent } from '../../../support/cluste
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import { all, hosts, ring } from '../../../support/cluster/mesh.ts';
 import { aRecord } from '../../../support/lock/lock-record.ts';
+import { exampleParams } from '../../../support/plans/steps.ts';
 import { modelOf, sampleSession } from '../../../support/screens/models.ts';
 import { fakeClock } from '../../../support/session/fake-clock.ts';
 
@@ -172,7 +173,12 @@ it.each([
     openJournal: () =>
       fails === 'opened' ? never() : { earlier: [], append: never, close: () => left.push('close') },
   });
-  const begun = await service.begin({ kind: 'restart-all', target: null, reason: '' });
+  const begun = await service.begin({
+    kind: 'restart-all',
+    target: null,
+    reason: '',
+    ...exampleParams('restart-all'),
+  });
   expect(begun).toMatchObject({ ok: false, why: expect.stringContaining("The log can't be written") });
   expect(left).toEqual(expected);
 });

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { leaseToken, parseLockRecord, serializeRecord } from '../../../../source/lock/record.ts';
+import { parseLockRecord } from '../../../../source/lock/parse-record.ts';
+import { leaseToken, serializeRecord } from '../../../../source/lock/record.ts';
 import type { Command } from '../../../../source/remote/command.ts';
 import { type HeldLock, suspendAwareClock } from '../../../../source/session/lock/held-lock.ts';
 import {
@@ -13,7 +14,7 @@ import { LockShell } from '../../../support/lock/lock-shell.ts';
 import { fakeClock } from '../../../support/session/fake-clock.ts';
 
 const peers = ['p1', 'p2', 'p3'];
-const step = { index: 1, of: 4, id: 'write-list', sent: 'this' } as const;
+const step = { index: 1, of: 4, place: { index: 1, of: 4 }, id: 'write-list', sent: 'this' } as const;
 const free = { lease: null, record: null };
 /** Long enough to lock a peer that is back. */
 const retry = 11_000;
