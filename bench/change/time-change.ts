@@ -4,8 +4,8 @@ import { type ConsoleProcess, openConsole } from '../console.ts';
 import { CannotMeasure } from '../processes.ts';
 import type { Lines } from '../screen-signs.ts';
 
-/** How long a person looks at a question, in ms. The console ignores a key that comes sooner than anybody could read. */
-const READING_TIME = 700;
+/** How long a person looks at each question, in ms. The console ignores a key that comes sooner than a `glance`. */
+export const READING_TIMES = { glance: 700, careful: 5000 };
 const TYPING_PAUSE = 150;
 
 const boxTitle = (lines: Lines): string => /┏━ (.*?) ━*┓/.exec(lines.join('\n'))?.[1] ?? '';
@@ -28,9 +28,11 @@ export const openTallConsole = (
   return openConsole(command, { env, terminal: [140, 60], cleanup, patience: 180_000 });
 };
 
-/** Reads the question on the screen, and answers it. */
+const untilAsked = (screen: ConsoleProcess) =>
+  screen.until('a question', (lines) => hasEnded(lines) || question(lines) !== undefined);
+
+/** Presses the key that is offered, or types the word. */
 const answer = async (screen: ConsoleProcess): Promise<void> => {
-  await sleep(READING_TIME);
   const word = wordToType(screen.lines());
   if (word === undefined) return screen.type(offeredKey(screen.lines())?.charAt(0) ?? '');
   // Pasted text answers nothing.
@@ -41,39 +43,56 @@ const answer = async (screen: ConsoleProcess): Promise<void> => {
   screen.type('\r');
 };
 
-/** Waits for the next question or the end. A question that stays for long after its answer counts as asked again. */
-const nextQuestion = async (screen: ConsoleProcess): Promise<void> => {
-  const answered = question(screen.lines());
-  const askedAgainAt = performance.now() + 5000;
-  await screen.until(
-    'the effect of the answer',
-    (lines) => question(lines) !== answered || performance.now() > askedAgainAt,
-  );
-  await screen.until('a question', (lines) => hasEnded(lines) || question(lines) !== undefined);
+/** Waits until an answered question has left the screen. If it stays for long, the answer is given again. */
+const untilTaken = async (screen: ConsoleProcess, answered: string | undefined): Promise<void> => {
+  for (;;) {
+    const againAt = performance.now() + 5000;
+    const isGone = (lines: Lines) => question(lines) !== answered;
+    await screen.until('the effect of the answer', (lines) => isGone(lines) || performance.now() > againAt);
+    if (isGone(screen.lines())) return;
+    await answer(screen);
+  }
 };
 
-/** How long a person has waited since the command, in ms, without the time for which questions were on the screen. */
+/**
+ * Reads and answers the question on the screen, and returns the time that this took the person. All other time is
+ * waiting: that until the answer takes effect, and that spent on a question which the console withdraws.
+ */
+const readAndAnswer = async (screen: ConsoleProcess, readingTime: number): Promise<number> => {
+  const [began, asked] = [performance.now(), question(screen.lines())];
+  await sleep(readingTime);
+  if (question(screen.lines()) !== asked) return 0;
+  await answer(screen);
+  const took = performance.now() - began;
+  await untilTaken(screen, asked);
+  return took;
+};
+
+/** How long a person has waited since the command, in ms, without the time in which they read and answered. */
 export type Waits = { readonly plan: number; readonly firstQuestion: number; readonly done: number };
 
 /** Takes the change of a console that was just started to its end. */
-export const timeChange = async (screen: ConsoleProcess): Promise<Waits> => {
+export const timeChange = async (
+  screen: ConsoleProcess,
+  readingTime = READING_TIMES.glance,
+): Promise<Waits> => {
   const began = performance.now();
+  let ownTime = 0;
+  const waited = () => performance.now() - began - ownTime;
   try {
     await screen.until('the plan', (lines) => question(lines) !== undefined);
-    const plan = performance.now() - began;
-    let waited = plan;
+    const plan = waited();
     let firstQuestion: number | undefined;
     while (!hasEnded(screen.lines())) {
-      await answer(screen);
-      const answeredAt = performance.now();
-      await nextQuestion(screen);
-      waited += performance.now() - answeredAt;
-      if (boxTitle(screen.lines()).startsWith('your decision')) firstQuestion ??= waited;
+      ownTime += await readAndAnswer(screen, readingTime);
+      await untilAsked(screen);
+      if (boxTitle(screen.lines()).startsWith('your decision')) firstQuestion ??= waited();
     }
+    const done = waited();
     if (!boxTitle(screen.lines()).startsWith('done'))
       throw new CannotMeasure(`the change did not end as done:\n${screen.lines().join('\n')}`);
     await screen.until('the release of the lock', ([header = '']) => header.includes('lock free'));
-    return { plan, firstQuestion: firstQuestion ?? waited, done: waited };
+    return { plan, firstQuestion: firstQuestion ?? done, done };
   } finally {
     await screen.stop();
   }

@@ -2,7 +2,7 @@ import { environmentFile, unitFile } from '../../scripts/lab/weave.ts';
 import { guide } from '../change/guide.ts';
 import { withBystanderUsage } from '../change/host-usage.ts';
 import { openOnLab, type RealCluster, startRealCluster, WEAVE_VERSION } from '../change/real-cluster.ts';
-import { timeChange, type Waits } from '../change/time-change.ts';
+import { READING_TIMES, timeChange, type Waits } from '../change/time-change.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { figure, seconds, table } from '../markdown.ts';
 import { CannotMeasure } from '../processes.ts';
@@ -12,15 +12,21 @@ import type { Build, Part } from './part.ts';
 const CHANGES = ['add', 'remove', 'restart'] as const;
 type Change = (typeof CHANGES)[number];
 
+/** The console can work while a person reads, so their waits depend on their pace. */
+const READERS = [
+  { suffix: '', time: READING_TIMES.glance },
+  { suffix: `, reading for ${READING_TIMES.careful / 1000} s`, time: READING_TIMES.careful },
+];
+
 const PRINT_START = "docker inspect -f '{{.State.StartedAt}}' weave";
 
 /** A way to run a change on a host. It returns how long that took. */
 type Method = (change: Change, host: string) => Promise<Pick<Waits, 'done'> & Partial<Waits>>;
 
 const byConsole =
-  (cluster: RealCluster, { program }: Build, cleanup: Cleanup): Method =>
+  (cluster: RealCluster, { program }: Build, readingTime: number, cleanup: Cleanup): Method =>
   (change, host) =>
-    timeChange(openOnLab(cluster, [...program, change, host], cleanup));
+    timeChange(openOnLab(cluster, [...program, change, host], cleanup), readingTime);
 
 const byGuide =
   (cluster: RealCluster): Method =>
@@ -95,7 +101,9 @@ export const changes: Part = async ({ isQuick, rounds, builds, cleanup }) => {
   const cluster = await startRealCluster(size, cleanup);
   const contestant = (name: string, method: Method) => ({ name, measure: () => runChanges(cluster, method) });
   const values = await inTurns(rounds, [
-    ...builds.map((build) => contestant(build.name, byConsole(cluster, build, cleanup))),
+    ...READERS.flatMap(({ suffix, time }) =>
+      builds.map((build) => contestant(build.name + suffix, byConsole(cluster, build, time, cleanup))),
+    ),
     contestant("the guide's commands", byGuide(cluster)),
   ]).finally(() => cluster.lab.destroy());
   const head = [`${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`, ...Object.keys(FIGURES)];
