@@ -1,4 +1,5 @@
 import type { Secret } from '../base/text/secret.ts';
+import type { Millis } from '../base/time.ts';
 import type { BridgeFacts, PathDetails } from './bridge-facts.ts';
 import type { Account } from './facts/account.ts';
 import { type Known, knownValue } from './facts/known.ts';
@@ -23,6 +24,8 @@ export type UnitFacts = {
   readonly mainStatus: number | null;
   /** The value of `Restart=`. */
   readonly restart: string;
+  /** How long the unit's last start took, if that has succeeded since the boot. */
+  readonly startTook?: Millis;
   /** A salted digest of the parts of the unit and its drop-ins that `Setup` omits. It serves only to compare hosts. */
   readonly digest: string | null;
 };

@@ -35,6 +35,9 @@ const readUnit = (fields: ProbeFields): Known<UnitFacts> => {
       : fields.unknown('unit');
   const properties = new Map(lines.map((line) => splitFirstWord(line.replace('=', ' '))));
   const word = (name: string) => clean(properties.get(name) ?? '', 300);
+  const micros = (name: string) => Number(/^[1-9]\d{0,15}$/.exec(word(`${name}TimestampMonotonic`))?.[0]);
+  // During a start, and after one that failed, the end is that of an earlier one.
+  const startTook = Math.round((micros('ActiveEnter') - micros('InactiveExit')) / 1000);
   return knownFact({
     load: word('LoadState'),
     active: word('ActiveState'),
@@ -43,6 +46,7 @@ const readUnit = (fields: ProbeFields): Known<UnitFacts> => {
     result: word('Result'),
     mainStatus: parseInteger(properties.get('ExecMainStatus')),
     restart: word('Restart'),
+    ...(startTook >= 0 && { startTook }),
     digest: parseSha256(fields.first('unit-digest')),
   });
 };

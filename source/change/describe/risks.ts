@@ -36,8 +36,9 @@ export function plannedOutages(
       hosts: hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id)),
     }))
     .filter(({ hosts }) => hosts.length > 0);
-  return groupsBy(outages, ({ lasts }) => `${lasts}`).map((alike) => {
-    const [{ lasts }] = alike;
+  return groupsBy(outages, ({ lasts }) => (typeof lasts === 'number' ? 'timed' : lasts)).map((alike) => {
+    // Hosts differ in speed, and the slowest stands for all.
+    const { lasts } = alike.reduce((longest, one) => (one.lasts > longest.lasts ? one : longest));
     const hosts = [...new Set(alike.flatMap((outage) => outage.hosts))];
     const order = alike.length > 1 ? ', one host at a time' : ', all at the same time';
     return { hosts, lasts, order: hosts.length > 1 && lasts !== 'for-good' ? order : '' };

@@ -1,6 +1,7 @@
 import type { HostAddress } from '../../host/inventory.ts';
-import { RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
+import { unitResetsWeave } from '../checks/network/containers.ts';
 import { type JointDrain, jointDrainOf } from '../hooks/joint-drain.ts';
+import { estimateRestart } from '../outages/estimate.ts';
 import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
@@ -23,10 +24,10 @@ const willBeReset = (run: Run, id: HostAddress): boolean => {
   return withEffect(allSteps(run), 'resets').some(({ on }) => on === id);
 };
 
-const timeUntilBack = (steps: readonly Step[]): Outage['lasts'] => {
+const timeUntilBack = ({ context }: Run, steps: readonly Step[], hosts: Outage['hosts']): Outage['lasts'] => {
   // Peers that restart together get one command. A single peer gets a stop and a start.
-  if (withEffect(steps, 'restarts').length > 0) return RESTART_SECONDS.together;
-  if (withEffect(steps, 'starts').length > 0) return RESTART_SECONDS.alone;
+  if (withEffect(steps, 'restarts').length > 0) return estimateRestart(context, hosts, 'together');
+  if (withEffect(steps, 'starts').length > 0) return estimateRestart(context, hosts, 'alone');
   return 'until-started';
 };
 
@@ -36,7 +37,7 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
   const hosts = [...new Set(disruptive.flatMap((step) => receivingHosts(step, run.context)))];
   const outages: Outage[] = [
     { hosts: hosts.filter((id) => willBeReset(run, id)), lasts: 'for-good' },
-    { hosts: hosts.filter((id) => !willBeReset(run, id)), lasts: timeUntilBack(steps) },
+    { hosts: hosts.filter((id) => !willBeReset(run, id)), lasts: timeUntilBack(run, steps, hosts) },
   ];
   return outages.filter((outage) => outage.hosts.length > 0);
 };

@@ -419,3 +419,15 @@ it('lets no hostile text pass for another fact, end the output or reach the scre
   expect(JSON.stringify(facts)).not.toContain('\\u001b');
   expect(facts.file.peers?.[0]).toBe('10.0.0.1');
 });
+
+it.each([
+  ['has ended', 81_660_887, 142_788_850, 61_128],
+  ['is under way, or has failed', 200_000_000, 142_788_850, undefined],
+  ['has not come since the boot', 0, 0, undefined],
+])('reads the length of a start that %s', (_, began, ended, took) => {
+  const answerTo = (name: string, time: number) =>
+    `case $* in *${name}TimestampMonotonic*) echo ${name}TimestampMonotonic=${time} ;; esac`;
+  const systemctl = [stubs().systemctl, answerTo('InactiveExit', began), answerTo('ActiveEnter', ended)];
+  const { unit } = read({ stubs: stubs({ systemctl: systemctl.join('\n') }) });
+  expect(unit.known ? unit.value.startTook : unit).toBe(took);
+});

@@ -29,12 +29,6 @@ export const attachedContainers = (context: CheckContext, id: HostAddress): read
 };
 
 /**
- * About how long containers are cut off while one peer restarts, and while all do together. It was measured
- * on five peers.
- */
-export const RESTART_SECONDS = { alone: 10, together: 6 };
-
-/**
  * Summarises the containers on the weave network of these hosts. A host may list only some, so `total` can exceed the
  * number of `containers`. `names` is a short text with the first few, and `occupied` are the hosts that have any.
  */

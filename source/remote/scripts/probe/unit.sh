@@ -55,7 +55,7 @@ parse_unit() {
 read_unit() {
   unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
   # 1. Ask systemd for the unit's state, the path of its file ($fragment), and the paths of its drop-ins.
-  unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
+  unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
   show_code=$?
   IFS=$nl
   for line in $unit_state; do

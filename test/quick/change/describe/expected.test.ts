@@ -4,6 +4,7 @@ import type { Procedure } from '../../../../source/change/procedure.ts';
 import { planContent } from '../../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../../source/change/review/plan-differences.ts';
 import { container, containersOf } from '../../../support/cluster/containers.ts';
+import { known, unitFacts } from '../../../support/cluster/host-facts.ts';
 import { changeOf, five, maintenanceOf, worldAt } from '../../../support/plans/steps.ts';
 
 const healthy = worldAt('18-golden-add/0-before');
@@ -106,5 +107,28 @@ describe('a saved plan', () => {
       { id, level: 'warn' as const, text: 'As 0.6.0 said it.', details: [], varies },
     ];
     expect(planDifferences({ ...plan, checks, version: '0.5.0' }, plan)).toEqual([]);
+  });
+});
+
+describe('the announced outage follows the last start of weave', () => {
+  const startedIn = (startTook?: number) => ({ unit: known(unitFacts({ startTook })) });
+  const world = healthy({
+    hosts: { h1: startedIn(1_500), h2: startedIn(61_000), h3: startedIn(20_000), h4: startedIn() },
+  });
+
+  it.each<[string, Procedure, string]>([
+    ['on a quick host', changeOf('restart-peer', five, 'h1'), 'about 10 s;'],
+    ['on a slow host', restart, 'about 95 s;'],
+    ['on a host that does not tell', changeOf('restart-peer', five, 'h4'), 'about 10 s;'],
+    ['on the slowest of all in turn', changeOf('restart-all', five), 'about 95 s, one host at a time'],
+    ['on the slowest of all at once', changeOf('password', five), 'about 95 s, all at the same time'],
+  ])('%s', (_, change, text) => {
+    expect(planPage(change, world).filter((line) => line.includes('Outage'))).toEqual([
+      expect.stringContaining(text),
+    ]);
+  });
+
+  it('but does not void a reviewed plan', () => {
+    expect(planDifferences(planContent(restart, healthy()), planContent(restart, world))).toEqual([]);
   });
 });
