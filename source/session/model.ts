@@ -51,9 +51,9 @@ export interface Session {
    */
   pollFast(): () => void;
   /**
-   * Postpones the dashboard's readings of hosts until the returned function is called, or for 15 s at most. A reading
-   * asks Docker and systemd, which slows down a restart of weave. Polls go on, and a change reads for its checks by
-   * itself.
+   * Postpones the dashboard's readings of hosts until the returned function is called, or for 15 s at most on quick
+   * hosts. A reading asks Docker and systemd, which slows down a restart of weave. Polls go on, and a change reads for
+   * its checks by itself.
    */
   postponeReadings(): () => void;
   /**

@@ -206,7 +206,7 @@ export const openSession = (parts: SessionParts): Session => {
       if (options?.isManual) polling.readNow(ids);
     },
     pollFast: polling.pollFast,
-    postponeReadings: polling.postponeReadings,
+    postponeReadings: () => polling.postponeReadings(waitFactor(snapshot().view)),
     pauseJournals: () => {
       const pause = Symbol();
       journalPauses.add(pause);

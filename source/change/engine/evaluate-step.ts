@@ -21,6 +21,7 @@ import { leaveOutStep, skipStep } from './skip-step.ts';
 import { executeStep, startVerifyingJobStep } from './start-step.ts';
 import {
   areHostsReadSince,
+  hostsToRenew,
   maxContextAge,
   maxReadingAge,
   readIntervals,
@@ -130,7 +131,9 @@ function renewalsBeforeStart(
   phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
 ) {
   const isWaiting = phase.phase === 'blocked' && waitingResults(phase.checks).length > 0;
-  if (!isWaiting) return renewReadingsEffects(step, context, phase.since, readIntervals[phase.phase]);
+  const needed = phase.phase === 'blocked' ? undefined : hostsToRenew(step, context, phase.since);
+  if (!isWaiting)
+    return renewReadingsEffects(step, context, phase.since, readIntervals[phase.phase], { needed });
   return renewReadingsEffects(step, context, phase.since, readIntervals.verifying, {
     maxTestAge: readIntervals.ready,
   });

@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { hostsToRead, probeOptionsFor, readsAllOf } from '../steps/reads.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
@@ -30,7 +31,7 @@ export const newSharedLook = (run: Run, now: Millis): Run['sharedLook'] =>
  */
 export function isCoveredBySharedLook(run: Run, step: Step, { now, view }: CheckContext): boolean {
   const look = run.sharedLook;
-  if (look === undefined || now - look.since >= readIntervals.ready) return false;
+  if (look === undefined || now - look.since >= readIntervals.ready * waitFactor(view)) return false;
   if (trafficOf(step) && step.id !== look.testedStep) return false;
   const hostsRead = look.steps.slice(0, 1).flatMap(hostsToRead);
   return hostsToRead(step).every(

@@ -1,6 +1,8 @@
 import type { Millis } from '../../base/time.ts';
+import { slownessOf } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { hostsToRead, readsExtraFacts } from '../steps/reads.ts';
 import { commandOf, isAlreadyDone, type Step, trafficOf } from '../steps/step.ts';
 import type { EffectOf, Run, RunEffect } from './run.ts';
@@ -64,6 +66,18 @@ export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] =
       .filter((host) => !run.context?.readings.has(host) && !hostsToRead(step).includes(host)),
   ),
 ];
+
+/**
+ * Returns the hosts of the step without the slow ones whose reading, from `since` or later, still does for a question.
+ * Such a reading may take longer than all `readIntervals`, so it lasts longer by the host's factor.
+ */
+export const hostsToRenew = (step: Step, context: CheckContext, since: Millis): readonly HostAddress[] =>
+  hostsToRead(step).filter((host) => {
+    const { state } = lookUpHost(context, host);
+    const [slowness, reading] = [state && slownessOf(state), context.readings.get(host)];
+    if (!slowness || !reading || reading.at < since) return true;
+    return context.now - reading.at >= readIntervals.ready * slowness.factor;
+  });
 
 /**
  * Returns the effect that reads those hosts of the step again whose reading is at least `maxAge` ms old, or no

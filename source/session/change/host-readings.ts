@@ -1,6 +1,13 @@
+import type { Clock, Millis } from '../../base/time.ts';
 import { showsPath } from '../../change/checks/network/tested-path.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+
+/**
+ * Returns how long no refresh follows a reading. A slow host's reading is old when it arrives. Refreshed at once, the
+ * host would never be idle, and the next step would have to wait for a reading that is of no use to it.
+ */
+const restAfter = (took: Millis): Millis => Math.min(took / 4, 10_000);
 
 /**
  * Creates an empty cache of the facts that were last read from each host of a change. The change's checks work on
@@ -8,6 +15,7 @@ import type { HostAddress } from '../../host/inventory.ts';
  */
 export const createHostReadings = (
   readHost: (host: HostAddress) => Promise<HostReading>,
+  clock: Clock,
   hasEnded: () => boolean,
   onReading: () => void,
 ) => {
@@ -15,6 +23,7 @@ export const createHostReadings = (
   const readingsWithPath = new Map<HostAddress, HostReading>();
   const underWay = new Set<HostAddress>();
   const readAgain = new Set<HostAddress>();
+  const restsUntil = new Map<HostAddress, Millis>();
 
   /**
    * Reads hosts. One that is being read is read once more afterwards, since its answer may be from before a command.
@@ -26,9 +35,12 @@ export const createHostReadings = (
         if (!renews) readAgain.add(host);
         continue;
       }
+      const began = clock.now();
+      if (renews && began < (restsUntil.get(host) ?? began)) continue;
       underWay.add(host);
       void readHost(host).then((result) => {
         underWay.delete(host);
+        restsUntil.set(host, clock.now() + restAfter(clock.now() - began));
         readings.set(host, result);
         if (result.kind === 'facts' && showsPath(result.facts)) readingsWithPath.set(host, result);
         if (hasEnded()) return;

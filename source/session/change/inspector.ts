@@ -4,6 +4,7 @@ import { lookUpHost } from '../../change/checks/host-lookup.ts';
 import { watchedHosts } from '../../change/engine/after-start.ts';
 import type { EffectOf, Run } from '../../change/engine/run.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { createEmitter, waitUntil } from '../emitter.ts';
@@ -91,11 +92,11 @@ export const startInspector = (
     waitUntil(contextUpdates, () => {
       const current = context();
       if (hosts.every((id) => isPolledAndReadSince(current, id, since))) return true;
-      if (current.now - since > maxReadWait) return false;
+      if (current.now - since > maxReadWait * waitFactor(current.view)) return false;
       return null; // Keep waiting.
     });
 
-  const readings = createHostReadings(readForCurrentStep, hasEnded, publishSoon);
+  const readings = createHostReadings(readForCurrentStep, clock, hasEnded, publishSoon);
   const polls = startChangePolls(session, clock, publish);
   const traffic = createStepTraffic({
     tester: changing?.testTraffic,

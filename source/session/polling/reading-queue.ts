@@ -35,15 +35,15 @@ export const createReadingQueue = (hosts: readonly HostConfig[], clock: Clock) =
       cancelWait();
       cancelWait = clock.after(unpolled.size === 0 ? readingsGap : stragglersWait, startReadings);
     },
-    /** Holds back new readings until the returned function is called. */
-    postpone: () => {
+    /** Holds back new readings until the returned function is called. `factor` multiplies the time limit. */
+    postpone: (factor: number) => {
       const { promise, resolve } = Promise.withResolvers<void>();
       const end = (): void => {
         cancelLimit();
         postponements.delete(promise);
         resolve();
       };
-      const cancelLimit = clock.after(maxPostponement, end);
+      const cancelLimit = clock.after(maxPostponement * factor, end);
       postponements.add(promise);
       return end;
     },

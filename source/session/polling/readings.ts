@@ -18,6 +18,8 @@ export interface HostReader {
 
 /** The age at which a host is read in any case. With the time that this takes, all news shows within a minute. */
 const maxReadingAge: Millis = 56_000;
+/** A slow host is left alone for so many times as long as its reading took. */
+const slowHostRest = 9;
 /** A host is read again soon while its unit or Docker starts or stops or it is at a job, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
@@ -43,6 +45,7 @@ export function repeatReadings(
   let readingsInTransition = 0;
   let last: { readonly reading: HostReading; readonly dueAt: Millis } | null = null;
   let isRequested = false;
+  let beganAt: Millis = 0;
 
   const stillHolds = async (): Promise<boolean> => {
     if (last === null || isRequested || !state().isCalm) return false;
@@ -55,12 +58,14 @@ export function repeatReadings(
     async () => {
       if (await stillHolds()) return null;
       isRequested = false;
+      beganAt = clock.now();
       return reader.read();
     },
     (reading) => {
       const { readInterval } = state();
       if (reading !== null) {
-        const lifetime = Math.max(readInterval, Math.min(maxReadingAge, 4 * readInterval));
+        const rest = reading.slowness ? slowHostRest * (clock.now() - beganAt) : 0;
+        const lifetime = Math.max(rest, readInterval, Math.min(maxReadingAge, 4 * readInterval));
         last = { reading, dueAt: clock.now() + lifetime };
         readingsInTransition = isInTransition(reading) ? readingsInTransition + 1 : 0;
         onReading(reading);

@@ -5,6 +5,7 @@ import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
 import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
 import { chooseKind, procedures } from '../../change/procedures/index.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { parseDestination } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { sudoModeFor } from '../../remote/command.ts';
@@ -266,13 +267,16 @@ export function useChange(sources: ChangeSources, onLockScreen: boolean): Change
 }
 
 /** Returns how old the shown lock may get before it is read again, which costs a command on every peer. */
-function maxLockAge(view: LockView | null, cluster: { peerCount: number; hasNewEvents: boolean }): Millis {
+function maxLockAge(
+  view: LockView | null,
+  cluster: { peerCount: number; slowness: number; hasNewEvents: boolean },
+): Millis {
   // A lock has no owner's record for a moment while it is taken or released.
   const isBeingTakenOrReleased =
     view?.kind === 'held' && ((view.record === null && !view.notice) || view.whose === 'this-console');
   if (isBeingTakenOrReleased) return 1_000;
   if (cluster.hasNewEvents) return 2_000;
-  const forClusterSize = Math.max(5_000, cluster.peerCount * 1_000);
+  const forClusterSize = Math.max(5_000, cluster.peerCount * 1_000) * cluster.slowness;
   return Math.min(forClusterSize, view?.kind === 'free' || view?.kind === 'unknown' ? 30_000 : 10_000);
 }
 
@@ -309,7 +313,11 @@ function useLockPolling(
       const { now, view, events } = session.snapshot();
       const state = controls.current();
       const hasNewEvents = events.some(({ at }) => at > checkedAt);
-      const maxAge = maxLockAge(state.lock.view, { peerCount: view.peers.length, hasNewEvents });
+      const maxAge = maxLockAge(state.lock.view, {
+        peerCount: view.peers.length,
+        slowness: waitFactor(view),
+        hasNewEvents,
+      });
       const interval = onLockScreen ? Math.min(maxAge, 5_000) : maxAge;
       if (now - checkedAt < interval) return;
       if (!onLockScreen && !mayPollInBackground({ service, session }, state)) return;
