@@ -8,7 +8,8 @@ import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import type { LinkFault } from '../link-states.ts';
-import type { Decisions } from './decisions.ts';
+import { isFollowed } from './change-order.ts';
+import { type Decisions, findDecision } from './decisions.ts';
 import { withMeshPeers } from './mesh-peers.ts';
 import { hasJoined, isSeenRunning, listingPeers, readSigns } from './signs.ts';
 import { type HostStage, type Standing, stageOf, stageOnRecord } from './stages.ts';
@@ -108,6 +109,22 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
 /** Returns those of them that a sync would list everywhere. It keeps a removed host out, as the record says. */
 export const undecidedMembers = (view: ClusterView): readonly HostAddress[] =>
   undecidedPeers(view).filter((id) => view.peers.some((peer) => peer.id === id));
+
+/**
+ * Whether a removed host is in PEERS only on a minority that has missed its removal: their logs have an earlier change,
+ * but not that one. On any other peer, somebody has listed it since, and may be adding it back by hand.
+ */
+export function isListedOnlyByStalePeers(view: ClusterView, id: HostAddress): boolean {
+  const { decisions } = view.roster;
+  const removal = findDecision(decisions, id);
+  if (removal?.intent !== 'leave' || stageOf(view, id).stage !== 'removed') return false;
+  const { changes, order } = decisions.logs;
+  const earlier = changes.filter((change) => isFollowed(order, change, [removal]));
+  const hasMissedIt = (peer: HostAddress) =>
+    !removal.witnesses.includes(peer) && earlier.some(({ witnesses }) => witnesses.includes(peer));
+  const { listing, lacking } = listingPeers(view, id);
+  return listing.length < lacking.length && listing.every(hasMissedIt);
+}
 
 /** Returns the hosts that are no peers and are not seen to run weave, but that the PEERS of some peer still names. */
 export const leftoverHosts = (view: ClusterView): readonly HostAddress[] =>

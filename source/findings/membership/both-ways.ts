@@ -3,7 +3,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
-import { fixedPeers, outsidersIn, undecidedPeers } from '../../cluster/members/queries.ts';
+import { fixedPeers, isListedOnlyByStalePeers, outsidersIn, undecidedPeers } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
@@ -116,5 +116,15 @@ export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView,
   if (first === undefined) return finding;
   const choice = describeChoice(view, first, undecided);
   const others = finding.setting === peerListRule.subject ? adviseOnOtherPeers(view, undecided) : '';
-  return { ...finding, suggestedChange: undefined, isEffect: true, remedy: msg`${choice}${others}` };
+  const keepsFix =
+    finding.setting === peerListRule.subject &&
+    others === '' &&
+    undecided.length === 1 &&
+    isListedOnlyByStalePeers(view, first);
+  return {
+    ...finding,
+    suggestedChange: keepsFix ? finding.suggestedChange : undefined,
+    isEffect: true,
+    remedy: msg`${choice}${others}`,
+  };
 }

@@ -474,9 +474,13 @@ describe('after work by hand', () => {
     );
   });
 
-  it('a sync that would drop a removed host which has joined again has no key, and asks', () => {
-    const view = viewOf({ weave: 'linked', changes: [removed], listedOn: 'ad' });
-    expect(collectFindings(view).flatMap(({ fix }) => fix ?? [])).toEqual([]);
+  it.each<[string, Partial<Site>, readonly string[]]>([
+    ['has missed the removal', { witnesses: 'bc', otherChanges: [sync] }, ['align']],
+    ['took part in the removal', {}, []],
+    ['has no log from before the removal', { witnesses: 'bc' }, []],
+  ])('a removed host has joined again, and the one peer that lists it %s: sync asks', (_, logs, fixes) => {
+    const view = viewOf({ weave: 'linked', changes: [sync, removed], listedOn: 'ad', ...logs });
+    expect(collectFindings(view).flatMap(({ fix }) => fix?.kind ?? [])).toEqual(fixes);
     const { because } = warnOfUndecidedPeers().run({ view, now: 1000, readings: new Map(), saved: {} });
     expect(renderForView(view, because)).toMatch(/^This takes d out of PEERS.*weave-console add d/);
   });
