@@ -4,5 +4,5 @@ const FORMER_KINDS: ReadonlyMap<string, string> = new Map([
   ['bootstrap-network', 'bootstrap'],
 ]);
 
-/** Returns today's name for the kind of a change in a lock record, an audit log, a log or a plan. */
+/** Returns today's name for the kind of a change in a lock record, an audit log or a log. */
 export const migrateKind = (stored: string): string => FORMER_KINDS.get(stored) ?? stored;

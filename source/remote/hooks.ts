@@ -146,10 +146,8 @@ export function afterStartCommand(
     ...setupArguments(host, occasion),
     String(RETURN_TIME / 1000),
     unit,
-    ...routerArguments(host),
     awaitsUnits ? 'with-units' : 'anyway',
-    // The plans of earlier releases have the other arguments, and must still hold.
-    ...(needsLink ? [] : [NEEDS_NO_LINK]),
+    ...linkArguments(host, { needsLink }),
   ];
   return changes('hook-after-start', scripts.hooksAfterStart, args, RETURN_TIME + RUN_TIME, {
     says: hookLine(host, 'after-start', occasion),

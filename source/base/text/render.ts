@@ -12,7 +12,7 @@ export type Names = {
   readonly clusterOptions?: string;
   /**
    * Whether the text is shown to a person, who may paste its commands. The punctuation after them is then left out.
-   * Stored texts keep it, because they are compared with those of earlier releases.
+   * Stored texts keep it, since programs read them as sentences.
    */
   readonly isShown?: boolean;
 };

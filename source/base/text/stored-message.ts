@@ -13,7 +13,7 @@ export const partsSchema: z.ZodType<readonly Part[]> = z.lazy(() => {
       host,
       z.object({ kind: z.literal('path'), on: text, path: text }),
       z.object({ kind: z.literal('command'), words, hasOwnLine: z.literal(true).optional() }),
-      z.object({ kind: z.literal('shell'), line: text }),
+      z.object({ kind: z.literal('shell'), line: text, isInSentence: z.literal(true).optional() }),
       z.object({ kind: z.literal('change'), text }),
     ]),
   );
@@ -26,8 +26,6 @@ export const partsSchema: z.ZodType<readonly Part[]> = z.lazy(() => {
 export const storedParts = (message: Message, { path, clusterOptions }: Names): readonly Part[] => {
   const parts = partsOf(message).map((part) => {
     if (typeof part === 'string') return part;
-    // Earlier releases would give it a line of its own, in the middle of its sentence.
-    if (part.kind === 'shell' && part.isInSentence) return part.line;
     if (part.kind === 'path' && path) return { ...part, path: path(part.on, part.path) };
     if (part.kind === 'command' && clusterOptions) return { ...part, words: [...part.words, clusterOptions] };
     return part;

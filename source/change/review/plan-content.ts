@@ -99,7 +99,7 @@ function checkContent(run: Run, result: CheckRecord): PlanContent['checks'][numb
   const gaps = level === 'unchecked' ? [] : describeUncheckedResults([result]);
   return {
     id: check,
-    // Earlier releases refuse a plan with a level that they don't know.
+    // A script that asks only for the level must see that nothing is in the way.
     ...(level === 'unchecked' ? { level: 'pass', notChecked: true } : { level }),
     text: portableText(run, because),
     ...(gaps.length > 0 && { gaps: gaps.map((gap) => portableText(run, gap)) }),

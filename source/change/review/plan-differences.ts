@@ -3,15 +3,13 @@ import { groupsBy } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import { hasPart } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
-import { NEEDS_NO_LINK } from '../../remote/hooks.ts';
 import type { PlanContent } from './plan-schema.ts';
-import { createWarningKey } from './warning-key.ts';
+import { warningKey } from './warning-key.ts';
 
 // Before a reviewed plan file is applied, the plan is made again from the hosts, and the two are compared here. Checks
-// and steps that are marked `varies` depend on the moment, such as on running containers, and are left out. Such
-// steps do count if another release has made the plan.
+// and steps that are marked `varies` depend on the moment, such as on running containers, and are left out.
 
-/** A plan from a file, with the release that made it. */
+/** A plan from a file, which says what program made it. */
 type Reviewed = PlanContent & { readonly version?: string };
 type Host = PlanContent['hosts'][number];
 type Step = PlanContent['steps'][number];
@@ -121,31 +119,18 @@ const hostDifferences = (on: string, before?: Host, now?: Host): readonly Differ
   return differences;
 };
 
-const isOfThisRelease = ({ version = packageJson.version }: Reviewed): boolean =>
-  version === packageJson.version;
-
 /** Returns the text of a check with commands that lead to this cluster. A plan has none of one machine's options. */
 export const checkText = ({ text, parts }: Check, clusterOptions: string | undefined): string =>
   parts && hasPart({ parts }, 'command') ? render({ parts }, { clusterOptions, isShown: true }) : text;
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
-/**
- * The checks that warned in earlier releases of what may need no warning now: observers, and the shared password. Of a
- * hook that is owed, `out-elsewhere` warns now.
- */
-const NOW_EXPECTED = /^observers$|\/hidden$|^hook-owed:/;
-
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (
-  reviewed: Reviewed,
+  { checks: before }: PlanContent,
   { checks: now }: PlanContent,
   clusterOptions?: string,
 ): readonly Difference[] => {
-  const before = reviewed.checks.filter(
-    ({ id }) => !NOW_EXPECTED.test(id) || now.some((check) => check.id === id),
-  );
-  const warningKey = createWarningKey(reviewed, isOfThisRelease(reviewed));
   const keyOf = (check: Check) =>
     `${check.id} ${check.level} ${check.level === 'warn' ? warningKey(check) : ''}`;
   const onlyIn = (some: readonly Check[], others: readonly Check[], what: string) => {
@@ -172,7 +157,7 @@ function commandText(command: Step['commands'][number], detail: Detail): string 
   if (detail === 'shown') return command.says;
   const words = [command.script, ...command.arguments];
   // Whether a host needs a link is decided at its stop.
-  if (command.script === 'hook-after-start' && words.at(-1) === NEEDS_NO_LINK) words.pop();
+  if (command.script === 'hook-after-start') words.pop();
   if (command.inputFrom !== null) words.push(`< ${command.inputFrom}`);
   return words.join(' ');
 }
@@ -192,26 +177,9 @@ function effectOf({ commands, diff, file, instruction, hosts }: Step, detail: De
   return [...lines, ...hosts.map((host) => `on ${host}`)];
 }
 
-/** The scripts that plans up to 0.4.0 showed with a line that was no real command, or with none. */
-const RESTATED_SCRIPTS =
-  /^(?:script-(?:place|swap)|images-load|retire-environment|unit-take-over|bridge-mtu|(?:un)?mark-reclaimed)$/;
-
-/** What plans of 0.8.0 left out before a hook. */
-const HOOK_VARIABLES = /env (?:WEAVE_CONSOLE_\w+=(?:'[^']*'|\S+) )+/g;
-
-/** Whether a step differs from that of an earlier release only in how its commands are written for people. */
-const isRestated = (before: Step, now: Step): boolean =>
-  now.commands.every(({ script, says }, at) => {
-    const withoutPlace = says
-      ?.replaceAll(HOOK_VARIABLES, '')
-      .replaceAll(/(?:[A-Z_]+=\S+ )*(?:\/\S+\/)?weave /g, 'weave ');
-    return RESTATED_SCRIPTS.test(script) || withoutPlace === before.commands[at]?.says;
-  });
-
-const stepDifferences = (isSameRelease: boolean, before?: Step, now?: Step): readonly Difference[] => {
+const stepDifferences = (skipsVarying: boolean, before?: Step, now?: Step): readonly Difference[] => {
   // The current step decides, so that an edited plan file can't exempt a step from the comparison.
-  // Between releases, there is no telling whether the applications have changed, or what is done for them.
-  if (isSameRelease && (now ?? before)?.varies) return [];
+  if (skipsVarying && (now ?? before)?.varies) return [];
   if (!before || !now) {
     const step = now ?? before;
     // Checks come and go with the steps that they prove.
@@ -221,7 +189,7 @@ const stepDifferences = (isSameRelease: boolean, before?: Step, now?: Step): rea
   const compare = (detail: Detail) =>
     compareLines({ what: 'Step differs', on: now.title }, effectOf(before, detail), effectOf(now, detail));
   // Report the difference as the reviewer saw the step. Only if that is equal, look at the exact commands.
-  const shown = !isSameRelease && isRestated(before, now) ? [] : compare('shown');
+  const shown = compare('shown');
   return shown.length > 0 ? shown : compare('exact');
 };
 
@@ -240,11 +208,13 @@ export const planDifferences = (
   }
   const hosts = pairByKey(before.hosts, now.hosts, ({ address }) => address);
   const steps = pairByKey(before.steps, now.steps, ({ id }) => id);
+  // With another program, there is no telling whether the applications have changed, or what is done for them.
+  const skipsVarying = (before.version ?? packageJson.version) === packageJson.version;
   const all: readonly Difference[] = [
     ...compareLines({ what: 'The kind of change differs' }, [before.procedure], [now.procedure]),
     ...hosts.flatMap(({ key, planned, current }) => hostDifferences(key, planned, current)),
     ...checkDifferences(before, now, clusterOptions),
-    ...steps.flatMap(({ planned, current }) => stepDifferences(isOfThisRelease(before), planned, current)),
+    ...steps.flatMap(({ planned, current }) => stepDifferences(skipsVarying, planned, current)),
   ];
   // Equal differences share one heading, which lists their hosts or steps.
   const shown = groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {

@@ -8,7 +8,7 @@
 
 . ./lib/hook-setup.sh
 
-deadline=$(($(date +%s) + $1)) unit=$2 control=$3 container=$4 mode=$5 link_need=${6-}
+deadline=$(($(date +%s) + $1)) unit=$2 mode=$3 control=$4 container=$5 link_need=$6
 exec </dev/null
 
 state_of() { systemctl show -p ActiveState,Job -- "$1" </dev/null; }

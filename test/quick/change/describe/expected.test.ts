@@ -96,18 +96,6 @@ describe('a saved plan', () => {
   it('holds although other containers run now', () => {
     expect(planDifferences(plan, planContent(restart, healthy()))).toEqual([]);
   });
-
-  it.each([
-    ['containers', true],
-    ['observers', false],
-    ['file/hidden', false],
-  ])('holds although its release warned of the %s', (id, varies) => {
-    const checks = [
-      ...plan.checks.filter((check) => check.id !== id),
-      { id, level: 'warn' as const, text: 'As 0.6.0 said it.', details: [], varies },
-    ];
-    expect(planDifferences({ ...plan, checks, version: '0.5.0' }, plan)).toEqual([]);
-  });
 });
 
 describe('the announced outage follows the last start of weave', () => {

@@ -119,48 +119,23 @@ it('shows only the first of very many differences', () => {
   expect(planDifferences({ ...plan, hosts }, plan)).toHaveLength(501);
 });
 
-describe.each([
-  ['with its parts', true],
-  ['of 0.3.0', false],
-])('a warning %s', (_, hasParts) => {
+describe('a warning', () => {
   const hosts = (...names: string[]) => allHostRefs(names.map(host));
-  const withWarning = (message: Message, isStored = true) => {
-    const parts = isStored ? partsOf(message) : undefined;
+  const withWarning = (message: Message) => {
+    const parts = partsOf(message);
     return {
       ...plan,
       checks: [{ id: 'a', level: 'warn' as const, text: render(message), parts, details: [], varies: false }],
     };
   };
-  const reviewed = withWarning(msg`${hosts('h1', 'h2')} dial ${hosts('h3')} at 10.0.1.2.`, hasParts);
+  const reviewed = withWarning(msg`${hosts('h1', 'h2')} dial ${hosts('h3')} at 10.0.1.2.`);
 
   it.each([
-    [
-      'holds with a list in another order',
-      msg`${hosts('h2', 'h1')} dial ${hosts('h3')} at 10.0.1.2.`,
-      true,
-      true,
-    ],
-    [
-      'differs if two hosts swap roles',
-      msg`${hosts('h1', 'h3')} dial ${hosts('h2')} at 10.0.1.2.`,
-      false,
-      false,
-    ],
-    [
-      'differs with another address',
-      msg`${hosts('h1', 'h2')} dial ${hosts('h3')} at 10.0.2.1.`,
-      false,
-      false,
-    ],
-    [
-      'may be reworded only by another release',
-      msg`${hosts('h1', 'h2')} call ${hosts('h3')} (10.0.1.2).`,
-      false,
-      true,
-    ],
-  ])('%s', (_, now, inSameRelease, inOtherRelease) => {
-    const holds = (version?: string) =>
-      planDifferences({ ...reviewed, version }, withWarning(now)).length === 0;
-    expect([holds(), holds('0.0.1')]).toEqual([inSameRelease, inOtherRelease]);
+    ['holds with a list in another order', msg`${hosts('h2', 'h1')} dial ${hosts('h3')} at 10.0.1.2.`, true],
+    ['differs if two hosts swap roles', msg`${hosts('h1', 'h3')} dial ${hosts('h2')} at 10.0.1.2.`, false],
+    ['differs with another address', msg`${hosts('h1', 'h2')} dial ${hosts('h3')} at 10.0.2.1.`, false],
+    ['differs in other words', msg`${hosts('h1', 'h2')} call ${hosts('h3')} (10.0.1.2).`, false],
+  ])('%s', (_, now, holds) => {
+    expect(planDifferences(reviewed, withWarning(now)).length === 0).toBe(holds);
   });
 });
