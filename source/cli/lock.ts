@@ -87,7 +87,7 @@ export const readLock = async (
   return lock;
 };
 
-/** Returns the lock unchanged, or throws UsageProblem if a later release wrote the lock file. */
+/** Returns the lock unchanged, or throws UsageProblem if the lock file has a later format. */
 export const refuseNewerLock = (lock: LockView): LockView => {
   if (lock.kind === 'broken' && lock.isNewer) throw new UsageProblem(`${lock.why} Nothing was changed.`);
   return lock;

@@ -184,8 +184,8 @@ export const withLayoutOf = (peer: HostConfig, source: HostConfig | undefined): 
 };
 
 /**
- * Finds an environment file or a systemd file that was read on a host, by its path there. Facts without `setup`, as in
- * older snapshots, give their one environment file for any path.
+ * Finds an environment file or a systemd file that was read on a host, by its path there. Facts without `setup`
+ * give their one environment file for any path.
  */
 export const findFile = (facts: HostFacts | null | undefined, path: string): FileState | undefined => {
   if (!facts?.setup) return facts?.file;

@@ -15,7 +15,8 @@ import { tryParseJson } from '../base/text/json.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { fileLimits } from '../input/limits.ts';
 import { describeFileError, readBytes, readEnd } from '../input/read-file.ts';
-import { formatJournalLine, type JournalEntry, type ParsedJournal, parseJournal } from '../journal/entry.ts';
+import { formatJournalLine, type JournalEntry } from '../journal/entry.ts';
+import { type ParsedJournal, parseJournal } from '../journal/parse.ts';
 import { timeInUniqueId } from '../ssh/local-identity.ts';
 import { attempt, unlessMissing } from './files.ts';
 

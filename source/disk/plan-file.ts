@@ -74,7 +74,7 @@ export const loadPlan = (path: string): PlanDocument => {
   }
 };
 
-/** Whether a file holds a plan of any release and nothing else. A ticket with a plan in it is no such file. */
+/** Whether a file holds a plan of any format and nothing else. A ticket with a plan in it is no such file. */
 const isPlanFile = (path: string): boolean => {
   const value = attempt(() => parseJson(decodeFile(readBytes(path, fileLimits.plan))));
   return isObject(value) && ['request', 'procedure', 'steps', 'checksum'].every((field) => field in value);

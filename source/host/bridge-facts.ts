@@ -122,7 +122,7 @@ export const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> => {
   return verdict ? knownFact(verdict) : fields.unknown('firewall');
 };
 
-/** Reads `LINK PORT VERDICT` for the lookups that the INPUT chain drops. An older snapshot lacks the verdict. */
+/** Reads `LINK PORT VERDICT` for the lookups that the INPUT chain drops. The verdict may be missing. */
 const readDroppedLookups = (fields: ProbeFields): Pick<PathDetails, 'droppedLookups'> => {
   const line = fields.first('firewall-drops-dns') ?? '';
   const [, link, port, verdictText = ''] = /^(\w[\w.-]{0,14}) (\d{1,5})(?: (.*))?$/.exec(line) ?? [];

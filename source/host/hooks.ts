@@ -48,7 +48,7 @@ export type Occasion = { readonly kind: string; readonly id: string; readonly tu
 /** That a host owes after-start. An account without root learns no more than that. */
 export type Debt = {
   readonly failure: HookRun | null;
-  /** What before-stop was told. Version 0.8.0 kept only the id. */
+  /** What before-stop was told. The file may have only the id. */
   readonly occasion?: Partial<Occasion>;
   /** What keeps after-start from running now. */
   readonly flaws?: readonly HookFlaw[];

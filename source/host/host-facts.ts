@@ -122,7 +122,7 @@ export type Setup = {
   /** The redacted arguments of the container. They are read where the unit may not show how weave was launched. */
   readonly runningArguments: string | null;
   /**
-   * The redacted arguments of the container while it runs, to compare them with the files. Older snapshots lack them.
+   * The redacted arguments of the container while it runs, to compare them with the files. A snapshot may lack them.
    */
   readonly containerArguments?: string;
   /** Whether the running container has WEAVE_DEBUG. */
@@ -177,7 +177,7 @@ type SetupFacts = {
   readonly unit: Known<UnitFacts>;
   /** The environment file that this console's config names. If it names none, the one with the list of peers. */
   readonly file: FileState;
-  /** How the host starts weave. Older snapshots lack it. */
+  /** How the host starts weave. A snapshot may lack it. */
   readonly setup?: Setup;
   /** Read only for a change. */
   readonly unitFile: UnitFile;
@@ -210,8 +210,8 @@ export type HostFacts = DeclaredFacts &
   Account &
   SetupFacts &
   Details & {
-    /** Set for a snapshot of the first format, whose probe passed over much in silence. */
-    readonly isFromFirstFormat?: true;
+    /** Set for a snapshot whose probe passed over much in silence. */
+    readonly lacksReasons?: true;
   };
 
 const NOT_AT_BOOT = /^(?:disabled|enabled-runtime|(?:masked|linked)(?:-runtime)?)$/;

@@ -14,7 +14,7 @@ import type { Slowness } from './slowness.ts';
 
 /**
  * How a report was read: from weave's status port through the SSH connection, or by `curl` on the host. `weave-report`
- * occurs only in older snapshots.
+ * occurs only in snapshots.
  */
 export type ReportTransport = 'status-port' | 'curl' | 'weave-report';
 

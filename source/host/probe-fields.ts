@@ -84,11 +84,9 @@ export class ProbeFields {
     // A Docker that could not be asked about weave's container has not been asked anything else.
     if (/^(?:unlisted|failed docker)\b/.test(given) && this.why('container')?.startsWith('docker-'))
       return this.unknown('container');
-    // Output saved by earlier releases has a clause in place of a reason word. Logic needs the word for this one.
-    const why = given === 'docker does not answer on this host' ? 'docker-down' : given;
-    const because = describeReason('probe', why);
+    const because = describeReason('probe', given);
     return because
-      ? { known: false, because, reason: splitFirstWord(why)[0] as ProbeReason }
+      ? { known: false, because, reason: splitFirstWord(given)[0] as ProbeReason }
       : unknownFact(given);
   }
 

@@ -15,7 +15,7 @@ export type Tombstone = {
   readonly at: number | null;
   /** The id of the change that wrote it. */
   readonly run: string;
-  /** The peer that runs rmpeer; null in tombstones of older versions. */
+  /** The peer that runs rmpeer; null if the line names none. */
   readonly executor: HostAddress | null;
   /** Whether rmpeer may have started. Only the tombstone on the executor is updated before that. */
   readonly begun: boolean;

@@ -35,7 +35,7 @@ const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
 /**
  * Gives up taking the lock, and removes our records. A takeover, which continues somebody's unfinished change, keeps
- * them: they have replaced the old records of that change.
+ * them: they have replaced the earlier records of that change.
  */
 const refuse = (state: LockState, why: LockRefusal): LockState =>
   startLeaving(state, { kind: 'refused', why, leftOn: [] }, { remove: state.options.takeover === null });

@@ -150,7 +150,7 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
 
 /**
  * Parses a peer's lock record, with its checksum and age.
- * That of a newer release gets no checksum, so it can't be taken over.
+ * One of a later format gets no checksum, so it can't be taken over.
  */
 const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>): RecordSeen => {
   const sum = fields.get('sum') || null;

@@ -85,7 +85,7 @@ export const takeoverOffer = (decision: LockDecision, peerLocks: PeerLocks): Tak
     .filter((file) => file.kind === 'broken')
     .map(({ sum }) => sum)
     .filter((sum) => sum !== null);
-  // A record that a newer release wrote only looks broken, and must never be replaced.
+  // A record of a later format only looks broken, and must never be replaced.
   if (decision.kind === 'broken') return decision.isNewer ? null : { locks: [], broken };
   // Collect the highest epoch of each lock id; each takeover raises it. The change to continue must come first.
   const epochs = new Map([[decision.record.id, decision.record.epoch]]);

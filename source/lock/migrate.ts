@@ -88,6 +88,10 @@ const baselines: Conversion = ({ step: { notes } }) => {
   return { notes: Object.assign({}, notes, ...hosts.map((host) => mergedBaseline(notes, host))) };
 };
 
+/** 0.7.0 listed the hosts with applications that take their time, in place of a flag. */
+const slowApplications: Conversion = ({ step: { notes } }) =>
+  (notes['application-hosts'] ?? []).length > 0 && { notes: { ...notes, 'applications-awaited': ['yes'] } };
+
 const withoutObsoleteNotes: Conversion = ({ step: { notes } }) => ({
   notes: Object.fromEntries(
     Object.entries(notes).filter(([key]) => !/^attached(?:-count)?:|^forgets-late$/.test(key)),
@@ -101,6 +105,7 @@ const CONVERSIONS: readonly Conversion[] = [
   lateForget,
   urgentStop,
   baselines,
+  slowApplications,
   withoutObsoleteNotes,
 ];
 

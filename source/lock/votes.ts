@@ -63,7 +63,7 @@ export type LockDecision =
   /** `by` is null while another session is just taking it; a retry makes sense then. */
   | { readonly kind: 'held'; readonly by: LockRecord | null; readonly peers: readonly HostAddress[] }
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly peers: readonly HostAddress[] }
-  /** `isNewer`: a later release wrote these records, so nobody here can take them over. */
+  /** `isNewer`: these records have a later format, so nobody here can take them over. */
   | { readonly kind: 'broken'; readonly peers: readonly HostAddress[]; readonly isNewer?: true }
   /** The last holder may not know yet that it lost the lock. Retry in `wait` ms. */
   | { readonly kind: 'too-soon'; readonly wait: Millis; readonly record: LockRecord }
@@ -277,7 +277,7 @@ const countVotes = (votes: readonly Vote[], options: DecisionOptions): LockDecis
   return { kind: 'too-few', ...countShortage(free, need, options), missing, unknown };
 };
 
-const hasRecordOfNewerRelease = (seen: PeerLock | undefined): boolean =>
+const hasLaterFormat = (seen: PeerLock | undefined): boolean =>
   seen?.kind === 'seen' && seen.record.kind === 'broken' && seen.record.isNewer === true;
 
 /** Chooses among the records that were left behind: the newest that is not outvoted, or else the newest of all. */
@@ -293,7 +293,7 @@ const chooseUnfinishedRecord = (
 
 /**
  * Decides from the peers' answers whether we may take the lock. Of several obstacles it returns the most important: a
- * live holder, a later release, an unfinished change, a broken record, a takeover that is too soon, too few peers.
+ * live holder, a later format, an unfinished change, a broken record, a takeover that is too soon, too few peers.
  */
 export const decideLock = (
   peers: readonly HostAddress[],
@@ -311,8 +311,8 @@ export const decideLock = (
     return { kind: 'held', by: newest(holders) ?? null, peers: held };
   }
 
-  const ofNewerRelease = peers.filter((peer) => hasRecordOfNewerRelease(peerLocks.get(peer)));
-  if (ofNewerRelease.length > 0) return { kind: 'broken', peers: ofNewerRelease, isNewer: true };
+  const ofLaterFormat = peers.filter((peer) => hasLaterFormat(peerLocks.get(peer)));
+  if (ofLaterFormat.length > 0) return { kind: 'broken', peers: ofLaterFormat, isNewer: true };
 
   const unfinished = chooseUnfinishedRecord(votes, peerLocks, options.members);
   if (unfinished !== undefined)

@@ -72,9 +72,11 @@ function routerArguments(host: HostConfig): readonly string[] {
 /** The last argument of a command whose after-start needs no link. */
 export const NEEDS_NO_LINK = 'alone';
 
+const linkWord = (needsLink: boolean): string => (needsLink ? 'linked' : NEEDS_NO_LINK);
+
 const linkArguments = (host: HostConfig, { needsLink }: LinkNeed): readonly string[] => [
   ...routerArguments(host),
-  needsLink ? 'linked' : NEEDS_NO_LINK,
+  linkWord(needsLink),
 ];
 
 const drainArguments = (
@@ -146,8 +148,9 @@ export function afterStartCommand(
     ...setupArguments(host, occasion),
     String(RETURN_TIME / 1000),
     unit,
+    ...routerArguments(host),
     awaitsUnits ? 'with-units' : 'anyway',
-    ...linkArguments(host, { needsLink }),
+    linkWord(needsLink),
   ];
   return changes('hook-after-start', scripts.hooksAfterStart, args, RETURN_TIME + RUN_TIME, {
     says: hookLine(host, 'after-start', occasion),

@@ -6,8 +6,8 @@ import { whyNoAnswer } from '../lock/answers.ts';
 import type { Outcome } from '../remote/command.ts';
 import { LOCK_WORD } from '../remote/lock/files.ts';
 import { readReport } from '../weave/read-report.ts';
-import { ASKED_NOW, withoutUnaskedFacts } from './asked-facts.ts';
 import type { SnapshotHost } from './format.ts';
+import { ASKED_NOW, migrateProbeLines, withoutUnaskedFacts } from './migrate.ts';
 
 // A snapshot is a file from which a cluster can be viewed without SSH. It stores three answers of each host: weave's
 // status report (a poll), the output of the probe script (a reading), and the state of the lock. This file converts
@@ -50,7 +50,10 @@ export const storedFacts = (reading: HostReading, stdout: string): SnapshotHost[
 /** Restores the reading from a host in a snapshot, by parsing the stored output of the probe. */
 export const restoreReading = ({ facts, settings }: SnapshotHost): HostReading => {
   if ('problem' in facts) return { kind: 'none', at: 0, why: facts.problem };
-  const read = readHostFacts([HOST_BEGIN, ...facts.lines, HOST_END].join('\n'), settings.environmentFile);
+  const read = readHostFacts(
+    [HOST_BEGIN, ...migrateProbeLines(facts.lines), HOST_END].join('\n'),
+    settings.environmentFile,
+  );
   return read.kind === 'facts'
     ? { kind: 'facts', facts: withoutUnaskedFacts(read.facts, facts.asked), at: 0, skew: facts.skew }
     : { kind: 'none', at: 0, why: { kind: 'protocol', layer: 'ssh', text: read.why } };

@@ -21,7 +21,7 @@ export type ContainerBlueprint = Pick<
 
 /**
  * Describes the path of the containers' packets through a host: its bridge, firewall and connection tracking.
- * Facts that are missing, as in an older snapshot, get healthy defaults.
+ * Facts that are missing get healthy defaults.
  */
 export const pathBlueprint = (facts: HostFacts | null) => {
   const path = facts && trafficPathOf(facts);

@@ -6,13 +6,14 @@ import { dropSchema } from '../cluster/traffic/drop.ts';
 import { dnsResults, pairResults, pathFaults, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 import { recordSources, sightingSchema, usableRows } from '../host/identity-record.ts';
+import { migrateProblemText } from './migrate.ts';
 
 // The file format of a snapshot: the saved answers of a cluster's hosts, to be opened elsewhere. Such a file may come
 // from anybody, so its sizes are limited and its words are checked.
 
 /** The value of the field `format`, which marks a file as a snapshot. */
 export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
-/** The version of the format. It rises only if an earlier release would misread a file; new fields are optional. */
+/** The version of the format. It rises only if a field changes its meaning; new fields are optional. */
 export const SNAPSHOT_SCHEMA = 1;
 const MAX_LINES = 10_000;
 
@@ -60,8 +61,7 @@ const noAnswer = z.lazy(() =>
     problem: z.object({
       kind: z.enum(problemKinds),
       layer: z.enum(['ssh', 'weave']),
-      // Earlier releases stored the countdown as a part of the text.
-      text: text(2000).transform((stored) => stored.replace(/ Next try in \d+ s\.$/, '')),
+      text: text(2000).transform(migrateProblemText),
       help: text(1000).optional(),
       answered: z.literal(true).optional(),
       unasked: z.literal(true).optional(),

@@ -157,7 +157,7 @@ export type PeerReport = {
   readonly peers: readonly KnownPeer[];
   /** Null if weave runs without address allocation. */
   readonly ipam: IpamReport | null;
-  /** Whether the peer can use fast datapath; absent in an older snapshot. */
+  /** Whether the peer can use fast datapath; a snapshot may lack it. */
   readonly hasFastdp?: boolean;
   /** Its flows to other peers, only while it `usesSleeveAnyway`. */
   readonly flows?: readonly Flow[];

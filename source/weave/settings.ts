@@ -13,8 +13,7 @@ export type WeaveSetting = {
   /** Why it needs more than a restart. */
   readonly why?: string;
   /**
-   * Set if it has no effect, so that the plan blocks.
-   * It stays here, so that a change which an earlier release has begun can be resumed.
+   * Set if it has no effect, so that the plan blocks and says what to do instead.
    */
   readonly isIgnored?: true;
   /**

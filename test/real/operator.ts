@@ -4,7 +4,8 @@ import { dirname, resolve } from 'node:path';
 import type { Lab } from '../../scripts/lab/lab.ts';
 import { attempt, type Result, run } from '../../scripts/lab/processes.ts';
 import { labHome } from '../../scripts/lab/releases.ts';
-import { type JournalEntry, parseJournal } from '../../source/journal/entry.ts';
+import type { JournalEntry } from '../../source/journal/entry.ts';
+import { parseJournal } from '../../source/journal/parse.ts';
 import { openTerminal, type Screen } from '../support/program/pty.ts';
 import { built, sharedCache } from '../support/runner/programs.ts';
 

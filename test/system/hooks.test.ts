@@ -571,7 +571,7 @@ describe('in simulated time', () => {
     // A plan of 0.9.0 holds only while the arguments are those that it has.
     expect(
       reviewed.steps.find(({ id }) => id === 'hook-after-start')?.commands[0]?.arguments.slice(3),
-    ).toEqual(['600', '180', 'weave.service', '127.0.0.1:6784', 'weave', 'anyway']);
+    ).toEqual(['600', '180', 'weave.service', '127.0.0.1:6784', 'weave', 'anyway', 'linked']);
     install('h3', 'ready', 'exit 0');
     expect(planDifferences(reviewed, await plan())).toEqual([
       `The hook ready was edited: h3 (${h3})`,

@@ -136,8 +136,7 @@ export function withWaitForApplications(step: Step, site: Site): Step {
   if (hosts.length === 0) return step;
   const watch = { ...site, hostsIn: (context: CheckContext) => hosts.filter((id) => hasList(context, id)) };
   const started = trafficOf(step)?.only;
-  const { hasSlowOnes, hosts: listedByEarlierRelease = [] } = siteState.read(saved);
-  const takesTime = hasSlowOnes || listedByEarlierRelease.length > 0;
+  const { hasSlowOnes: takesTime } = siteState.read(saved);
   // The end of a job tells whether its applications had time to return and fail unseen.
   const ranJob = hosts.filter((id) => savedBaseline(saved, id)?.stop === 'job');
   const reading = alsoReading(step, readsOn(ranJob, 'job'));

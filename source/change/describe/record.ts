@@ -261,7 +261,6 @@ export function changeMarkdown(record: ChangeRecord): readonly string[] {
   for (const answer of record.steps.flatMap(({ confirmed }) => confirmed)) {
     lines.push(...markdownBlock(describeConfirmation(record, answer), shownLines(answer)));
   }
-  // Only the record of an old log, which has no step titles, lists the commands exactly as they were sent.
   for (const { at, on, command } of record.exact) {
     const title = `${formatRecordTime(record, at)}, sent to ${on}`;
     lines.push(...markdownBlock(title, cleanLines(command, MAX_COMMAND_LINES, MAX_COMMAND_COLUMNS)));

@@ -29,7 +29,7 @@ function warningText(entry: Decision, { host, text }: LogReader): string {
     : `Weave on ${host(absent)} did not answer at that time.`;
 }
 
-/** Returns the name of an overridden check: its statement, or else its id. Releases up to 0.10.0 logged only that. */
+/** Returns the name of an overridden check: its statement, or else its id. */
 const checkName = (entry: Decision, { host, text }: LogReader): string =>
   entry.title === undefined ? entry.check.replace(/(?<=:).*/, host) : `"${text(entry, 'title')}"`;
 

@@ -19,7 +19,7 @@ export function changedNotes(saved: SavedState, log: readonly JournalEntry[]): S
   return Object.fromEntries(Object.entries(saved).filter(([key, values]) => !isSame(values, logged[key])));
 }
 
-/** The last entry has all downtimes, since 0.7.0 reads no others. */
+/** The last entry has all downtimes, so that a reader of `history show --json` need not add them up. */
 export function downtimeFields(
   { saved, procedure }: Run,
   log: readonly JournalEntry[],

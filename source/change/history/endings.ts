@@ -50,13 +50,8 @@ export const outcomeTexts: ReadonlyMap<string, string> = new Map(
 export function loggedEnding(log: Log, opened: OpenedEntry, hasChangedHosts: boolean): Ending {
   const closed = finalClosedEntry(log);
   if (closed === undefined) return 'open';
-  const hasCommandOrManualStep = log.some(({ kind }) => kind === 'intent' || kind === 'said');
-  // A pause releases the lock if nothing is half done. If the entry lacks `released`, assume a release only for a new
-  // change that paused before any work.
-  const wasLeftUnstarted =
-    closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !hasCommandOrManualStep;
-  const wasReleasedAtPause = closed.released ?? wasLeftUnstarted;
-  if (!wasReleasedAtPause) return closed.how;
+  // A pause releases the lock if nothing is half done.
+  if (!closed.released) return closed.how;
   if (!hasChangedHosts && !closed.handover) return 'untouched';
   if (closed.givenUp) return 'given-up';
   return findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';

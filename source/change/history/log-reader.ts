@@ -5,7 +5,7 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import type { LoggedDowntime, LoggedJointOutage, LoggedOutage } from '../../journal/outage.ts';
 import type { MessageField } from '../../journal/parts.ts';
 import type { Undo } from '../steps/undo.ts';
-import { type LoggedNames, nameInTitle, readLoggedText, readLoggedUndo } from './logged-text.ts';
+import { type LoggedNames, readLoggedText, readLoggedUndo } from './logged-text.ts';
 import { isPlainName } from './plain-name.ts';
 
 // Turns the entries in the log of a change into text for people. A `Message` is a list of parts: plain text, and
@@ -24,12 +24,9 @@ const toMessage = (parts: readonly Part[]): Message =>
     '',
   );
 
-/** Returns the name of each host that a log names. Only a log without any names is searched for one in its title. */
-export const loggedHostNames = (log: readonly JournalEntry[]): LoggedNames => {
-  const stored = log.flatMap(({ names = {} }) => Object.entries(names));
-  if (stored.length > 0) return new Map(stored);
-  return new Map(log.flatMap((entry) => (entry.kind === 'closed' ? nameInTitle(entry.title) : [])));
-};
+/** Returns the name of each host that a log names. */
+export const loggedHostNames = (log: readonly JournalEntry[]): LoggedNames =>
+  new Map(log.flatMap(({ names = {} }) => Object.entries(names)));
 
 /** Returns the downtimes of applications as the log last knew them. */
 export function loggedDowntimes(log: readonly JournalEntry[]): readonly LoggedDowntime[] {
@@ -56,7 +53,7 @@ export const createLogReader = (log: readonly JournalEntry[]) => {
   const hostInCommand = (id: HostAddress) => (isPlainName(names, names.get(id)) ? hostName(id) : id);
   const naming = { host: hostName, argument: hostInCommand, isShown: true };
 
-  /** Returns the messages in a field of an entry. Earlier releases stored no parts, so their plain text is parsed. */
+  /** Returns the messages in a field of an entry. Without stored parts, its plain text is parsed. */
   const messages = (entry: EntryWithTexts, field: MessageField): readonly Message[] => {
     const stored = entry.parts?.[field];
     if (stored) return stored.map(toMessage);

@@ -4,7 +4,7 @@ import { UNDO_PREFIXES, type Undo } from '../steps/undo.ts';
 import { isPlainName } from './plain-name.ts';
 
 // Prepares the stored texts of a change for display: sentences, undo advice, warnings and titles.
-// Lock records store only plain text, as do the logs and plans of releases up to 0.3.0. It is parsed back into a
+// Lock records store only plain text, as do the fields of a log that have no `parts`. It is parsed back into a
 // `Message`, in which hosts and commands are marked, so that "Stop 10.0.0.16" can be shown as "Stop h6".
 
 /** The names of hosts by address, as a log has them. */
@@ -92,24 +92,6 @@ export const ANY_CLUSTER_OPTIONS = '{cluster}';
 /** Puts the options that select the cluster on this machine into a text from another one. */
 export const withClusterOptions = (text: string, options?: string): string =>
   text.replaceAll(` ${ANY_CLUSTER_OPTIONS}`, () => (options ? ` ${options}` : ''));
-
-/**
- * Captures NAME and ADDRESS in the title of a change, which has one of these forms:
- * - `Replace h5 (10.0.0.15) with NAME (ADDRESS)`
- * - `VERB NAME (ADDRESS)`
- * - `VERB dead peer NAME (ADDRESS)`
- * - `VERB weave on NAME (ADDRESS)`
- */
-const TITLE = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/;
-
-/**
- * Returns the host at the end of a title such as `Add h6 (10.0.0.16)`, as one entry for `LoggedNames`, or none.
- * Early logs of format 2 have names only in their title.
- */
-export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
-  const [, name, address] = TITLE.exec(title) ?? [];
-  return name === undefined || address === undefined ? [] : [[address, name]];
-};
 
 /** Turns the title `Add h6 (10.0.0.16)` into `Add h6`. `rename` may shorten each name. */
 export const titleWithoutAddresses = (title: string, rename = (name: string) => name): string =>

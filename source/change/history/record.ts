@@ -58,7 +58,7 @@ export type ChangeRecord = {
   /** Steps that were done before a resume, by a console with another log. */
   readonly doneElsewhere: readonly string[];
   readonly steps: readonly RecordedStep[];
-  /** The commands exactly as they were sent. Set only for a log of format 1, which has no titles for people. */
+  /** The commands exactly as they were sent. Set only if the log has no titles that say what they did. */
   readonly exact: readonly Extract<JournalEntry, { kind: 'intent' }>[];
   /** Accepted warnings and overridden checks, as sentences. */
   readonly accepted: readonly string[];
@@ -72,7 +72,7 @@ export type ChangeRecord = {
   readonly handover?: Handover;
   /** The command that resumes the change. */
   readonly resume?: string;
-  /** Whether its final check has proved that containers can talk. Earlier releases didn't test that. */
+  /** Whether its final check has proved that containers can talk. */
   readonly isProved?: boolean;
   /** What its final check could not look at or prove. */
   readonly notChecked: readonly string[];
@@ -126,8 +126,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const undo = chooseUndo(log, reader, undos);
   const release = loggedRelease(log);
-  // Logs of format 1, from the first release, have no titles.
-  const isFormat1 = !log.some((entry) => 'title' in entry);
+  const hasTitles = log.some((entry) => 'title' in entry);
   return {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? defaultTitle(opened, reader),
     end,
@@ -147,7 +146,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     turns: loggedTurns(log),
     doneElsewhere,
     steps: loggedSteps(log, reader),
-    exact: isFormat1 ? log.filter((entry) => entry.kind === 'intent') : [],
+    exact: hasTitles ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
     undo: reader.lines(undo.texts),

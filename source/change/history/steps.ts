@@ -223,7 +223,7 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
     // A step begins with `arrived`, or after a resume with `uncertain`.
     if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== currentStepId) {
       currentStepId = entry.step;
-      // An old log has no titles. It shows the step id, with `stop:ADDRESS` as `stop:NAME`.
+      // A step without a title shows its id, with `stop:ADDRESS` as `stop:NAME`.
       const title = entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : titleOf(entry);
       continueWith(title);
     }

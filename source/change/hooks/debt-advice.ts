@@ -4,7 +4,7 @@ import type { HostConfig } from '../../host/inventory.ts';
 import { clearDebtLine, type Occasion, payDebtLine } from '../../remote/hooks.ts';
 import { describeFlaws } from './describe.ts';
 
-/** What a hook is told where the host's record is unreadable, or is from 0.8.0 and has only the id. */
+/** What a hook is told where the host's record is unreadable, or has only the id. */
 const BY_HAND = 'by-hand';
 
 /** Says how to put a host back and end its debt. The text leads up to the commands. */

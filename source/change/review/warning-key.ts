@@ -1,6 +1,5 @@
 import type { Part } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
-import { readLoggedText } from '../history/logged-text.ts';
 import type { PlanContent } from './plan-schema.ts';
 
 type Check = PlanContent['checks'][number];

@@ -36,8 +36,7 @@ export type NewHost = {
 };
 
 /**
- * Returns the id of a new host's step: `launch:10.0.0.1` if several hosts join, else `launch`. The short form is the
- * one that earlier releases have stored.
+ * Returns the id of a new host's step: `launch:10.0.0.1` if several hosts join, else `launch`.
  */
 const stepId = ({ host, isOneOfSeveral }: NewHost, name: string): string =>
   isOneOfSeveral ? `${name}:${host.address}` : name;

@@ -67,7 +67,7 @@ export function describeJobFailure(context: CheckContext, id: HostAddress, job: 
 
 /**
  * Checks the result of a job's stop. The host starts weave again before anybody can look, so the proof is that the old
- * weave is gone. Where the job didn't get that far, or an earlier release sent the stop alone, `whileStopped` decide.
+ * weave is gone. Where the job didn't get that far, or the stop was sent alone, `whileStopped` decide.
  */
 export const stoppedByJob = (id: HostAddress, job: Job, whileStopped: readonly Check[]): Check =>
   checkOn(

@@ -83,7 +83,7 @@ const runPrime = async (
   const absent = (options.absent ?? []).map((word) => resolveHost(word, inventory, view).address);
   const begun = await service.begin({ kind: primePeer.kind, target, reason });
   if (!begun.ok) {
-    // If the lock is the obstacle, describe it. `refuseNewerLock` throws if a later release wrote the lock file.
+    // If the lock is the obstacle, describe it. `refuseNewerLock` throws if the lock file has a later format.
     const lockLines = begun.lock && lockPage(refuseNewerLock(begun.lock), view, options);
     print(`${begun.why} Nothing was changed.`, ...(lockLines ?? []));
     return lockLines === null ? exitCode.failed : exitCode.locked;

@@ -147,7 +147,7 @@ export function readDecisions(evidence: Evidence): Decisions {
         ...change,
         host,
         address: one.address,
-        // Releases up to 0.6.0 wrote the peer name only into the marks.
+        // If the note of a removal has no peer name, its marks have.
         peerName: one.peerName ?? marks.find(({ run }) => run === change.id)?.name,
         intent: joining.includes(one) ? 'join' : 'leave',
         source: 'log',

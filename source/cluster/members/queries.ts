@@ -60,7 +60,7 @@ export const hostsForChange = (
  * other entry in their PEERS, even if the config lacks it. A member that doesn't answer may have missed a removal, so its
  * last PEERS doesn't give a vote to a host that is known to be no member.
  *
- * Stages have no say here. Earlier releases go by PEERS alone, and two consoles exclude each other only if they count alike.
+ * Stages have no say here. Two consoles exclude each other only if they count alike, so this rule must never change.
  */
 export const lockMembers = (view: ClusterView): readonly HostAddress[] => {
   const { hostOf } = view.identities;

@@ -3,7 +3,12 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
-import { fixedPeers, isListedOnlyByStalePeers, outsidersIn, undecidedPeers } from '../../cluster/members/queries.ts';
+import {
+  fixedPeers,
+  isListedOnlyByStalePeers,
+  outsidersIn,
+  undecidedPeers,
+} from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';

@@ -20,7 +20,7 @@ export type AuditedChange = Pick<LockNote, 'id' | 'procedure' | 'target' | 'reas
   readonly people: readonly string[];
 };
 
-/** Version 0.1.0 dated no note, so the clock of a peer stands in. */
+/** For a note without a date, the clock of a peer stands in. */
 const timeOf = ({ at, startedAt }: LockNote): string =>
   new Date(Date.parse(at ?? startedAt) || 0).toISOString();
 

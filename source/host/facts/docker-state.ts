@@ -5,7 +5,7 @@ import { type Known, knownFact, type Unknown } from './known.ts';
 
 /** The state behind each word by which the probe says why it could not ask Docker about weave's container. */
 const STATES = {
-  // It fails, and systemd hasn't said why. Earlier releases also had this word for `stopped`.
+  // It fails, and systemd hasn't said why.
   'docker-down': 'down',
   'docker-stopped': 'stopped',
   'docker-on-demand': 'on-demand',
@@ -36,7 +36,7 @@ function readDockerState(fields: ProbeFields): Known<DockerState> {
   if (outage) return knownFact({ kind: outage, unit, needs });
   // It may begin to hang after its first answer.
   if (fields.all('docker-state').includes('hangs')) return knownFact({ kind: 'hangs', unit, needs });
-  // Earlier releases have printed only the answer.
+  // An answer about the container shows that it runs, too.
   const hasAnswered = ['docker-state', 'container', 'container-absent'].some((field) => fields.first(field));
   return hasAnswered ? knownFact({ kind: 'runs', unit, needs }) : why;
 }

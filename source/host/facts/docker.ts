@@ -15,7 +15,7 @@ export type ContainerFacts = {
   readonly startedAt?: string;
 };
 
-/** The version of a Docker daemon, and the API versions that it accepts. Older snapshots lack `newestApi`. */
+/** The version of a Docker daemon, and the API versions that it accepts. */
 export type Docker = { readonly version: string; readonly oldestApi: string; readonly newestApi?: string };
 
 const NO_CONTAINER = unknownFact("weave's container was not found", 'unsupported');

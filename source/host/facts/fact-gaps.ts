@@ -65,9 +65,9 @@ const CAUSES: Readonly<Record<ProbeReason, GapCause | 'denied'>> = {
 export function whyUnknown(facts: HostFacts, fact: Known<unknown>): GapReason | null {
   if (fact.known || fact.reason === 'unasked') return null;
   const { reason, because } = fact;
-  const unexplained = facts.isFromFirstFormat ? 'unsupported' : 'failed';
+  const unexplained = facts.lacksReasons ? 'unsupported' : 'failed';
   if (fact.cause || reason === 'unreported') return { cause: fact.cause ?? unexplained, because };
-  // Older snapshots have a clause in place of the word.
+  // A snapshot may have a clause in place of the word.
   if (reason === undefined) return isReadAsRoot(facts) ? { cause: unexplained, because } : NEEDS_ROOT;
   const cause = CAUSES[reason];
   return cause === 'denied' ? deniedOrFailed(facts, because) : { cause, because };

@@ -74,7 +74,7 @@ export function bridgeTypeObstacle(facts: HostFacts, fastdp: RunningFastdp = {})
   const [existing, next] = [bridgeType(facts), nextBridgeType(facts)];
   if (existing === null) return loneDatapathObstacle(facts);
   if (next === null || existing === next) return null;
-  // The readings of early releases tell no type.
+  // A snapshot may tell no type.
   if (existing === 'bridge' && fastdp.here) return null;
   const cause =
     existing === 'bridge'

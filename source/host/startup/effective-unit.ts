@@ -14,7 +14,7 @@ export const environmentFiles = ({ file, setup }: HostFacts): readonly FileState
 
 /**
  * Returns the unit of weave's guide.
- * A host without a unit will get it, and hosts in older snapshots are taken to have it.
+ * A host without a unit will get it, and hosts in a snapshot without `setup` are taken to have it.
  */
 const guideDirectives = ({ variable }: FileState): readonly Directive[] => {
   const lines = [
@@ -34,7 +34,7 @@ const guideDirectives = ({ variable }: FileState): readonly Directive[] => {
  */
 export const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   const { setup, file, unitFile, hostname } = facts;
-  // Older snapshots lack `setup`, so the text of the unit file is parsed instead.
+  // If a snapshot lacks `setup`, the text of the unit file is parsed instead.
   const unitText = setup ? undefined : unitFile.content?.reveal();
   let directives = setup?.directives ?? null;
   if (unitText !== undefined) directives = parseDirectives(unitText, unitFile.path);

@@ -139,7 +139,7 @@ const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
 /**
  * Parses the environment files and the `Setup` of a host from the probe's output. `expected` is the environment
- * file that the config names. In older snapshots the probe printed only that file, without a heading.
+ * file that the config names. A snapshot may have only that file, without a heading.
  */
 export const readSetup = (
   lines: readonly string[],

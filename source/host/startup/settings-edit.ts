@@ -83,7 +83,7 @@ export const assignPassword =
 /**
  * Whether the backup of a file, made by the change with the id `run`, must be hidden: named with a leading dot.
  * A backup lies beside its file, so a wildcard in `EnvironmentFile=` may match it, and systemd would read the old
- * values. Wildcards skip hidden files. Other backups keep the usual name, the only one that older consoles look for.
+ * values. Wildcards skip hidden files. Other backups stay where people see them.
  */
 export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileState, run: string): boolean =>
   (facts?.setup?.patterns ?? []).some(({ path: pattern }) => {

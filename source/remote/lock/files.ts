@@ -22,7 +22,7 @@ export type LockFolders = {
   readonly stateDir: string;
 };
 
-/** The folder of our lease, and the lease files that other releases of the console use instead of it. */
+/** The folder of our lease, and the other files in which a console may keep its own. */
 type LeasePlaces = { readonly folder: string; readonly others: readonly string[] };
 
 /** Matches /var/lock, and /run/lock at the end of a path. */
@@ -40,26 +40,25 @@ const privateFolder = (runtimeDir: string): string =>
     .replace(SYSTEM_LOCK_FOLDER, '/run/weave-console')
     .replace(SHARED_FOLDER, (shared) => `${shared}/weave-console`);
 
-/** Returns the lease files of old releases (lock format 1), which had another file name and another default folder. */
-const oldFormatLeases = (configuredFolder: string, ownFolder: string): readonly string[] => {
+/** Returns the lease files with the name `weave-console.lock`, whose default folder is /run/lock. */
+const namedLeases = (configuredFolder: string, ownFolder: string): readonly string[] => {
   const inConfiguredFolder = `${configuredFolder}/weave-console.lock`;
   const usesDefaultFolder = ownFolder.endsWith('/run/weave-console');
   if (!usesDefaultFolder) return [inConfiguredFolder];
-  // The old default was /run/lock.
-  const oldDefaultFolder = ownFolder.replace(/weave-console$/, 'lock');
-  return [`${oldDefaultFolder}/weave-console.lock`, inConfiguredFolder];
+  const systemLockFolder = ownFolder.replace(/weave-console$/, 'lock');
+  return [`${systemLockFolder}/weave-console.lock`, inConfiguredFolder];
 };
 
 /**
- * Returns the folder of our lease, and the files where other releases of the console may keep theirs, so that two
- * releases never hold the lock at once. For /tmp, our folder is /tmp/weave-console, and the other files are
+ * Returns the folder of our lease, and the files where another console may keep its own, so that two
+ * consoles never hold the lock at once. For /tmp, our folder is /tmp/weave-console, and the other files are
  * /tmp/weave-console.lock and /tmp/lock.
  */
 export const leasePaths = (runtimeDir: string): LeasePlaces => {
   const configuredFolder = runtimeDir.replace(TRAILING_SLASHES, '');
   const ownFolder = privateFolder(configuredFolder);
-  const others = new Set(oldFormatLeases(configuredFolder, ownFolder));
-  // Another release may use the configured folder as it is, even if it is shared.
+  const others = new Set(namedLeases(configuredFolder, ownFolder));
+  // Another console may use the configured folder as it is, even if it is shared.
   if (configuredFolder !== ownFolder) others.add(`${configuredFolder}/lock`);
   return { folder: ownFolder, others: [...others] };
 };

@@ -46,7 +46,7 @@ type NotFreeLock =
     }
   /** An unfinished change: its console is gone. */
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly whose: LockOwner }
-  /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
+  /** `isNewer`: it has a later format, so it can't be unlocked here. */
   | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true }
   /**
    * No majority of the peers can be locked. It is `unknown` if some of the missing peers may be alive.

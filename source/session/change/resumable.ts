@@ -3,7 +3,7 @@ import { type ChangeKind, isChangeKind, procedures } from '../../change/procedur
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
 import type { LockRecord } from '../../lock/record.ts';
 
-/** Whether this release's procedure takes the target and the new hosts of a record. */
+/** Whether the procedure takes the target and the new hosts of a record. */
 const acceptsHosts = (kind: ChangeKind, { target, newHosts = [] }: LockRecord): boolean => {
   const needsTarget = procedures[kind].scope !== 'cluster';
   return (target !== null) === needsTarget && takesNewHosts(procedures[kind], newHosts.length);

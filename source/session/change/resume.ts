@@ -111,7 +111,7 @@ export const resumeUnfinishedChange = async (
   const { record } = view;
   if (record.id !== shown.id || record.epoch !== shown.epoch) return refuse(lockChangedMessage, view);
 
-  // 2. Its record must describe a change that this release can rebuild.
+  // 2. Its record must describe a change that can be rebuilt.
   const { id, procedure: kind, target, newHosts = [], reason } = record;
   const obstacle = whyNotResumable(record, status.evidence);
   if (obstacle !== null || !isChangeKind(kind)) return refuse(withUnlockAdvice(obstacle ?? ''), view);

@@ -33,7 +33,7 @@ const maxFreeAge: Millis = 600_000;
 
 /**
  * Returns a viewer for a console that stays open. A free lock is read again only once its state folder has changed,
- * which it does when any release renames its record into place.
+ * which it does when any console renames its record into place.
  */
 export function watchPeerLocks(clock: Clock): LockViewer {
   const areUnchanged = createFileWatch();

@@ -65,7 +65,7 @@ export const reopenClosedPlan = (ui: Ui, { title, request }: ClosedPlan): void =
   });
 };
 
-/** Whether the lock may be forced: its owner has left, or it is unreadable and not from a newer release. */
+/** Whether the lock may be forced: its owner has left, or it is unreadable and not of a later format. */
 const canUnlock = (view: LockView | null): boolean =>
   view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer);
 

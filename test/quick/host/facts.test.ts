@@ -9,7 +9,7 @@ import { withReusedParts } from '../../../source/host/reused-facts.ts';
 import { scripts } from '../../../source/remote/scripts.ts';
 import { allFields, createFactAnonymizer } from '../../../source/snapshot/anonymize-facts.ts';
 import { rewriteFacts } from '../../../source/snapshot/answers.ts';
-import { ASKED_NOW, withoutUnaskedFacts } from '../../../source/snapshot/asked-facts.ts';
+import { ASKED_NOW, withoutUnaskedFacts } from '../../../source/snapshot/migrate.ts';
 import { createAlias, createContainerAlias } from '../../../source/snapshot/pseudonyms.ts';
 import { exampleLines } from '../../support/cluster/example-facts.ts';
 import { hostFacts } from '../../support/cluster/host-facts.ts';

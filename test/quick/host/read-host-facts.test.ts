@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_TOMBSTONES } from '../../../source/base/limits.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { createFactsReader, readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { migrateProbeLines } from '../../../source/snapshot/migrate.ts';
 import { leftoverFacts, startFacts, unasked } from '../../support/cluster/host-facts.ts';
 
 const output = (...lines: string[]): string => `${[HOST_BEGIN, ...lines, HOST_END].join('\n')}\n`;
@@ -66,7 +67,7 @@ describe('a fact', () => {
     };
     expect(clock('= clock-ms 1700000000400')).toBe(1_700_000_000_400);
     expect(clock('= clock-s 1700000000')).toBe(1_700_000_000_500);
-    expect(clock('= clock-ms 170000000012345678')).toBe(1_700_000_000_500);
+    expect(clock(...migrateProbeLines(['= clock-ms 170000000012345678']))).toBe(1_700_000_000_500);
     expect(clock('= clock-s soon')).toBeNull();
   });
 

@@ -3,6 +3,7 @@ import { isDockerDown } from '../../../source/host/docker-outage.ts';
 import { HOST_BEGIN, HOST_END, ProbeFields } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { describeOutputLine } from '../../../source/host/reasons.ts';
+import { migrateProbeLines } from '../../../source/snapshot/migrate.ts';
 
 it.each([
   ['a reason', 'weave-console-reason no-folder /etc/sysconfig', /^The folder \/etc\/sysconfig does not/],
@@ -18,7 +19,9 @@ it.each([
   ['docker does not answer on this host', true],
   ['docker-slow', false],
 ])('knows whether Docker is down if a probe or an old snapshot says %s', (reason, isDown) => {
-  const read = readHostFacts([HOST_BEGIN, `! container ${reason}`, HOST_END].join('\n'));
+  const read = readHostFacts(
+    [HOST_BEGIN, ...migrateProbeLines([`! container ${reason}`]), HOST_END].join('\n'),
+  );
   expect(read.kind === 'facts' && isDockerDown(read.facts)).toBe(isDown);
 });
 

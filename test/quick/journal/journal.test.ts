@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { journalFolder, listJournals, loadJournal, openJournal } from '../../../source/disk/journal.ts';
-import { formatJournalLine, type JournalEntry, parseJournal } from '../../../source/journal/entry.ts';
+import { formatJournalLine, type JournalEntry } from '../../../source/journal/entry.ts';
+import { parseJournal } from '../../../source/journal/parse.ts';
 
 const run = '20261123T120000-abc';
 const stamp = { at: '2026-11-23T12:00:00.000Z', run };

@@ -8,7 +8,7 @@ import { clusterForChange, loadCluster } from '../../../source/cli/cluster/choos
 import { loadConfig, parseConfig } from '../../../source/disk/config.ts';
 import { addHost } from '../../../source/disk/save-config.ts';
 import { readTombstone } from '../../../source/host/tombstone.ts';
-import { parseJournal } from '../../../source/journal/entry.ts';
+import { parseJournal } from '../../../source/journal/parse.ts';
 import { parseLockRecord } from '../../../source/lock/parse-record.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
@@ -35,7 +35,7 @@ describe.each(readdirSync(released))('what release %s stored', (release) => {
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(parseJournal(log)).toEqual({ entries, problems: [] });
+    expect(parseJournal(log)).toMatchObject({ entries, problems: [] });
   });
 
   it.each(['add', 'remove-dead'])(

@@ -10,7 +10,7 @@ import { loadPlan } from '../../../source/disk/plan-file.ts';
 import { loadSnapshot } from '../../../source/disk/snapshot-file.ts';
 import { readDebt } from '../../../source/host/hooks.ts';
 import { ProbeFields } from '../../../source/host/probe-fields.ts';
-import { parseJournal } from '../../../source/journal/entry.ts';
+import { parseJournal } from '../../../source/journal/parse.ts';
 import { parseLockRecord } from '../../../source/lock/parse-record.ts';
 import { type LockRecord, serializeRecord } from '../../../source/lock/record.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';

@@ -3,7 +3,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { startSettings } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
-import { withoutUnaskedFacts } from '../../../source/snapshot/asked-facts.ts';
+import { withoutUnaskedFacts } from '../../../source/snapshot/migrate.ts';
 import { told } from '../cluster/host-state.ts';
 import { inventoryPeer } from '../cluster/inventory-peer.ts';
 import { reportOf } from '../cluster/traces.ts';

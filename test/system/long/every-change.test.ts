@@ -12,7 +12,7 @@ import { commandOf } from '../../../source/change/steps/step.ts';
 import { hostWords, parseChange } from '../../../source/cli/change/arguments.ts';
 import { resolveHosts } from '../../../source/cli/find/find-host.ts';
 import { parseArgv } from '../../../source/cli/program.ts';
-import { parseJournal } from '../../../source/journal/entry.ts';
+import { parseJournal } from '../../../source/journal/parse.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import type { TestConsole } from '../../support/change/change-console.ts';
 import { drive } from '../../support/change/change-driver.ts';

@@ -41,7 +41,7 @@ export const additionsToSave = (context: CheckContext, id: HostAddress): Additio
   };
   const onHost = keptOnHost(context, id) ?? NO_ADDITIONS;
   if (countAdditions(now) + countAdditions(onHost) === 0) return null;
-  // The host's file has all that this change has yet to restore, unless an earlier release has begun it.
+  // The host's file has all that this change has yet to restore, if a stop has written it.
   const inState = additionsState.read(context.saved, id).isOnHost
     ? NO_ADDITIONS
     : additionsInState(context.saved, id);

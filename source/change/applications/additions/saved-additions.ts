@@ -10,7 +10,7 @@ import { defineState, flagField, listField, numberField, type SavedState } from 
 import { type AddedName, type Additions, countAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
 
 // A change saves a host's additions before weave stops: all in a file on the host, and as many as fit in the record of
-// the cluster's lock. Earlier releases know only the record, which also serves while the host is away.
+// the cluster's lock. The record serves while the host is away.
 
 /** What a change saves about the additions of each host. */
 export const additionsState = defineState({
@@ -109,7 +109,6 @@ export const formatKept = ({ names, exposed, unmasqueraded = [] }: Additions): r
     ({ holder, owner, address, name, isRemoved }) =>
       `${isRemoved ? KEPT.removed : KEPT.names} ${holder ?? NOBODY} ${owner} ${address} ${name}`,
   ),
-  // Earlier releases pass over these lines.
   ...new Set(names.flatMap(({ name, wasSole }) => (wasSole ? `sole ${name}` : []))),
 ];
 
@@ -145,7 +144,7 @@ export const additionsInState = (saved: SavedState, id: HostAddress): Additions 
 
 /**
  * Returns all additions that were saved for a host. `dropped` counts those that are out of reach: the lock record had no
- * room for them, and the host's file is not known, or an earlier release wrote none.
+ * room for them, and the host's file is not known or was not written.
  */
 export const savedAdditions = (
   context: CheckContext,

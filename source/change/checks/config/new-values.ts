@@ -26,8 +26,8 @@ import { obstaclesToIssues } from '../service/obstacles.ts';
 // Checks whether weave works with the values that the command `set` is given. Each `...Obstacle` function looks at one
 // host's predicted files, and returns a problem with its remedy, or null. A fatal one blocks, a possible one warns.
 //
-// The parser of the arguments must not refuse these values: an earlier release of this program may have begun a change
-// with one, and that change must still be resumed or rolled back.
+// The parser of the arguments must not refuse these values: it also reads lock records, and a change that has one must
+// still be resumed or rolled back.
 
 const NO_REMEDY = '';
 

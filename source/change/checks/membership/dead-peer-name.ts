@@ -24,7 +24,7 @@ import { type CheckIssue, inconclusive, unreadResult, warn, warnUnless } from '.
 export const PEER_NAME_OPTION = '--peer-name';
 export const NO_PEER = 'none';
 
-/** `none`: the host owns no addresses. `evidence` is missing if the name is from a mark or an earlier release. */
+/** `none`: the host owns no addresses. `evidence` is missing if the name is from a mark, or was saved without it. */
 type DeadPeerName =
   | { readonly kind: 'known'; readonly ref: PeerRef; readonly evidence?: Evidence }
   | { readonly kind: 'none' }

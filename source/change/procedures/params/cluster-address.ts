@@ -43,8 +43,7 @@ export const storeAddressChoice = (args: Arguments): SavedState =>
   choiceState.write({ addresses: parseAddresses(args), network: parseNetwork(args) });
 
 /**
- * Reads the choice from saved state; undefined if a value is malformed. Both values may be missing, as in a change that
- * an earlier release began.
+ * Reads the choice from saved state; undefined if a value is malformed. Both values may be missing.
  */
 export const restoreAddressChoice = (saved: SavedState): AddressChoice | undefined => {
   const { addresses, network } = choiceState.read(saved);

@@ -1,4 +1,4 @@
-# Leaves the backups of earlier changes to root alone. Releases up to 0.10.0 gave a backup the mode of its file.
+# Leaves the backups of earlier changes to root alone. One may have the mode of its file, and a password.
 # It never fails: status reports a backup that stays open.
 #
 # Arguments: the files by which weave starts.

@@ -2,13 +2,14 @@
 # when the wait ends, it fails, and leaves a shell that waits on for up to a day.
 #
 # Arguments:  those of lib/hook-setup.sh, then the longest wait in seconds, weave's unit, its control address, the
-#             name of its container, and `with-units`, or `anyway` to wait for none. Last is `alone`, if it needs no link.
+#             name of its container, and `with-units`, or `anyway` to wait for none.
+#             Last is $link_need of lib/hook-return.sh.
 # Output:     that of `run_hook`.
 # Exit codes: 0 if the hook has passed, 75 if only a link is missing, and otherwise 1.
 
 . ./lib/hook-setup.sh
 
-deadline=$(($(date +%s) + $1)) unit=$2 mode=$3 control=$4 container=$5 link_need=$6
+deadline=$(($(date +%s) + $1)) unit=$2 control=$3 container=$4 mode=$5 link_need=$6
 exec </dev/null
 
 state_of() { systemctl show -p ActiveState,Job -- "$1" </dev/null; }

@@ -1,5 +1,5 @@
 # Reads the file `drained`, which has `CHANGE waiting BOOT PID SYSINIT` after hooks/drain.sh, and `CHANGE stopped TIME`
-# once the stop follows. Version 0.9.0 wrote no SYSINIT.
+# once the stop follows. SYSINIT may be missing.
 #
 # Needs: $root of lib/hook-files.sh. Uses $timeout, a command prefix that may be empty or unset.
 #

@@ -71,7 +71,6 @@ run_hook() (
       cat <&3 &
     } | tail -c 1048576 | tr '\0' ' '
   )
-  # Version 0.8.0 takes any reason after `hook-begins` for the ending.
   ! keep_output "$outputs/$1.log" || explain hook-output "${outputs#"$root"}/$1.log"
   explain hook-begins "$1"
   text=$(printf '%s\n' "$text" | tail -c 4096 | tr '\r' '\n')

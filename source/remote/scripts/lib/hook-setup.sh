@@ -2,7 +2,7 @@
 #
 # Arguments: state folder, $root of lib/hook-files.sh, $occasion of lib/hook-run.sh, a hook's time limit in seconds.
 # Files:     `after-start-owed` has $occasion, and then the output of a failed attempt. It is there until after-start
-#            has passed. Version 0.8.0 wrote only the id of the change into its first line.
+#            has passed. Its first line may also be only the id of the change.
 #            `NAME.log` has the last MiB of the output of a hook's last run.
 #            `drained` is described in lib/hook-note.sh.
 

@@ -2,10 +2,10 @@
 # it in a shell that has `read -t`.
 # It ends at the end of input, when no heartbeat comes in time, or when the lease file was replaced.
 #
-# The first line of the lease is the token of its console. Other releases of the console use other paths, so those are
+# The first line of the lease is the token of its console. The other places where a console may keep its lease are
 # held too.
 #
-# Arguments:  runtime folder, state folder, seconds to wait for a heartbeat, the lease files of other releases.
+# Arguments:  runtime folder, state folder, seconds to wait for a heartbeat, the other lease files.
 # Variables:  $notice_text, if set, goes into RUNTIME.notice, which every user may read, for as long as the lease lasts.
 #             Then that file says `unfinished` if a record is left.
 # Input:      our token on one line, then a number on a line for each heartbeat. Between those, requests to write, of
@@ -77,7 +77,7 @@ if [ -n "${notice_text-}" ] && [ -O "${runtime%/*}/" ]; then
   esac
 fi
 
-# Create the lease files of other releases. Keep in "$@" those that a console would take, each file only once.
+# Create the other lease files. Keep in "$@" those that a console would take, each file only once.
 shift 3
 # sh has no arrays, so "$@" is filtered in place: each round shifts one file off, and appends it again to keep it.
 for file do

@@ -1,7 +1,7 @@
 # Reads the lock of a peer: the lease, its last heartbeat, a fenced command that still runs, and the record. Changes
 # nothing.
 #
-# Arguments: runtime folder, state folder, the lease files that other releases of the console use.
+# Arguments: runtime folder, state folder, the other files in which a console may keep its lease.
 # Input:     our token on one line, or an empty line.
 # Output:    `weave-console-lock 1`, lines `FIELD VALUE`, the record after `record follows`, and
 #            `weave-console-lock end`.

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { consoleCommand, hostRef, type Message, msg } from '../../../../source/base/text/message.ts';
 import { render } from '../../../../source/base/text/render.ts';
 import { createLogReader } from '../../../../source/change/history/log-reader.ts';
-import { formatJournalLine, type JournalEntry, parseJournal } from '../../../../source/journal/entry.ts';
+import { formatJournalLine, type JournalEntry } from '../../../../source/journal/entry.ts';
+import { parseJournal } from '../../../../source/journal/parse.ts';
 import { entryParts } from '../../../../source/journal/parts.ts';
 
 const [OLD, NEW] = ['10.0.0.1', '10.0.0.6'];

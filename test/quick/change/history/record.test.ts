@@ -8,8 +8,9 @@ import { stateToRecord } from '../../../../source/change/engine/record-state.ts'
 import { buildHandover, handoverFromLock } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../../../source/change/history/record.ts';
 import { procedures } from '../../../../source/change/procedures/index.ts';
-import { formatJournalLine, parseJournal } from '../../../../source/journal/entry.ts';
+import { formatJournalLine } from '../../../../source/journal/entry.ts';
 import { shortenForHandover } from '../../../../source/journal/handover.ts';
+import { parseJournal } from '../../../../source/journal/parse.ts';
 import { parseLockRecord } from '../../../../source/lock/parse-record.ts';
 import { unitText } from '../../../../source/remote/unit.ts';
 import { fileOf, host, peer, spareOf, traced, unitFileOf } from '../../../support/cluster/world.ts';

@@ -3,7 +3,8 @@ import { UNASKED } from '../host/facts/known.ts';
 import { allFacts, type FactName } from '../host/facts/table.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 
-// A snapshot lists the facts that its probe knew of, so that a later release misses none of its own there.
+// Converts what the probes of earlier releases answered, where a snapshot is read. A snapshot lists the facts that its
+// probe knew of, so that a later release misses none of its own there.
 
 const keyOf = ({ fields }: Fact<unknown>): string => Object.keys(fields)[0] ?? '';
 
@@ -15,6 +16,19 @@ const ASKED_UNTIL_0_6 =
   firewall bridge left-bridge names script-version running images-known ports-known iptables systemd trial upgrade
   ssh-connection kept job`.split(/\s+/);
 
+/** Returns the output of an earlier probe in today's words. */
+export const migrateProbeLines = (lines: readonly string[]): readonly string[] =>
+  lines.map((line) =>
+    line
+      // The first probes gave a clause in place of a reason word. Logic needs the word for this one.
+      .replace(/^(! \S+) docker does not answer on this host$/, '$1 docker-down')
+      // The `date` of uutils printed more than the 13 digits of a time in ms. Only the seconds are right then.
+      .replace(/^= clock-ms (\d{10})\d{4,9}$/, '= clock-s $1'),
+  );
+
+/** The text of a problem once ended with the countdown. */
+export const migrateProblemText = (text: string): string => text.replace(/ Next try in \d+ s\.$/, '');
+
 /** Returns the facts of a stored reading, with those that its release never asked for marked as such. */
 export function withoutUnaskedFacts(facts: HostFacts, stored?: readonly string[]): HostFacts {
   // The first probes listed no addresses. They also described no setup, and nothing then rests on the addresses.
@@ -24,12 +38,12 @@ export function withoutUnaskedFacts(facts: HostFacts, stored?: readonly string[]
   // The state of Docker follows from what every release has said about weave's container.
   const isImplied = (name: FactName) => (name === 'conntrack' || name === 'dockerState') && facts[name].known;
   const unasked = allFacts.filter(([name, fact]) => !asked.includes(keyOf(fact)) && !isImplied(name));
-  const isFromFirstFormat =
+  const lacksReasons =
     stored === undefined &&
     [facts.bridge, facts.containers].every((fact) => !fact.known && fact.reason === 'unreported');
   return {
     ...facts,
     ...Object.fromEntries(unasked.map(([name]) => [name, UNASKED])),
-    ...(isFromFirstFormat && { isFromFirstFormat }),
+    ...(lacksReasons && { lacksReasons }),
   };
 }
