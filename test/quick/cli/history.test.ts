@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { changeMarkdown, changePage } from '../../../source/change/describe/record.ts';
 import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
+import { migrateLog } from '../../../source/journal/migrate.ts';
 
 type Untimed<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 type Line = Untimed<JournalEntry>;
@@ -48,7 +49,7 @@ const outcome = (step: string, output: string): Line => ({
 const verified = (step: string, already = false): Line => ({ kind: 'verified', step, already, because: [] });
 
 const pageOf = (entries: readonly JournalEntry[], write = changePage): string => {
-  const record = buildChangeRecord(entries);
+  const record = buildChangeRecord(migrateLog(entries));
   if (record === null) throw new Error('no record');
   return write(record).join('\n');
 };

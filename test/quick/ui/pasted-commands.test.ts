@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { commandLines, consoleCommand, hostRef, msg, shellRef } from '../../../source/base/text/message.ts';
 import { render, renderProse } from '../../../source/base/text/render.ts';
-import { storedParts } from '../../../source/base/text/stored-message.ts';
+import { partsSchema, storedParts } from '../../../source/base/text/stored-message.ts';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { wrapMessage } from '../../../source/base/text/wrap-message.ts';
 import { wrap } from '../../../source/ui/text/spans.ts';
@@ -55,8 +55,9 @@ describe('the punctuation after a command', () => {
     );
   });
 
-  it('is stored as earlier releases stored it', () => {
+  it('stays in a stored text, and goes when stored parts are shown', () => {
     expect(render(msg`Run ${reset}.`)).toBe('Run weave-console reset h3.');
-    expect(storedParts(msg`Read ${log}.`, {})).toEqual(['Read docker logs weave.']);
+    const parts = partsSchema.parse(storedParts(msg`Read ${log}.`, {}));
+    expect(render({ parts }, { isShown: true })).toBe('Read docker logs weave');
   });
 });

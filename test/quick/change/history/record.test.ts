@@ -158,7 +158,7 @@ it('undoes a new file by deleting it, and a command that changed nothing not at 
     'Undo: On h6, as root:\n    rm /etc/sysconfig/weave',
   );
   expect(logged(changes.failed()).undo.map(formatLine)).toEqual([
-    'On h6: systemctl disable weave.service, then weave reset.',
+    'On h6: systemctl disable weave.service  then weave reset',
     'On h6, as root:',
     '  rm /etc/sysconfig/weave',
   ]);
