@@ -5,6 +5,8 @@ import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import { expectedUnits } from './applications/baseline.ts';
+import { noteLastAnswers } from './applications/downtimes.ts';
+import { adoptHostLists } from './applications/host-lists.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { withAbsentPeersSaved } from './engine/absence.ts';
@@ -236,6 +238,7 @@ export const buildProcedure = (
     initialState,
     turns: completed.turns,
     steps,
+    observe: (context) => ({ ...adoptHostLists(context, runId), ...noteLastAnswers(context) }),
     readHost,
   };
 };

@@ -1,4 +1,5 @@
 import type { HostAddress } from '../host/inventory.ts';
+import type { AwaitedApplication } from './checks/result.ts';
 import { defineState, listField, type SavedState, saveEach } from './saved-state.ts';
 
 // What a person has decided about the applications of each host, by their names.
@@ -28,3 +29,13 @@ export const saveDecision = (
     const earlier = decisionState.read(saved, id)[decision] ?? [];
     return decisionState.write({ [decision]: [...new Set([...earlier, ...names])] }, id);
   });
+
+/** Returns, as saved state, the decision to go on without these. One that seems well still warns if it fails later. */
+export const waiveAwaited = (saved: SavedState, awaited: readonly AwaitedApplication[]): SavedState => ({
+  ...saveDecision(saved, 'waived', awaited),
+  ...saveDecision(
+    saved,
+    'accepted',
+    awaited.filter(({ seemsWell }) => !seemsWell),
+  ),
+});

@@ -105,6 +105,8 @@ export type Procedure = Omit<Checklist, 'steps'> &
     readonly leftOutObservers?: readonly HostAddress[];
     /** The saved state that a run starts with, including the parameters. */
     readonly initialState: SavedState;
+    /** Returns what to add to the saved state at any step, whenever there are new readings. */
+    readonly observe?: (context: CheckContext) => SavedState;
     /** Returns the command that reads a host for the step at `position`. */
     readonly readHost: (host: HostAddress, position?: ReadPosition) => Command<'reads'>;
   };

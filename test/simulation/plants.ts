@@ -77,9 +77,9 @@ export const plants = {
     wrong: '',
   },
   'pause-ignored': {
-    file: 'source/change/engine/drain.ts',
-    right: "(before.pausing && startPutBack(before, { kind: 'pause' }, now)) || checkAgain(before)",
-    wrong: 'checkAgain({ ...before, pausing: false })',
+    file: 'source/change/engine/detour.ts',
+    right: "(before.pausing && leave(before, { kind: 'pause' }, now)) ||",
+    wrong: '((before = { ...before, pausing: false }), false) ||',
   },
   // The end of a change keeps quiet about an application that has failed.
   'quiet-loss': {

@@ -12,7 +12,7 @@ import { watchDowntimes } from './invariants/downtimes.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
 import { watchHooks } from './invariants/hooks.ts';
-import { drainedHostsOwe, returningHostsAreLinked } from './invariants/in-service.ts';
+import { preparedHostsOwe, returningHostsAreLinked } from './invariants/in-service.ts';
 import { watchLinks } from './invariants/links.ts';
 import { watchOutages } from './invariants/outage.ts';
 import { oneOwner } from './invariants/owners.ts';
@@ -81,7 +81,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     downtimes.follow,
     outages.follow,
     hooks.follow,
-    drainedHostsOwe(hosts, history, log),
+    preparedHostsOwe(hosts, history, log),
     returningHostsAreLinked(hosts, history, log),
     secrets.follow,
     traffic.follow,

@@ -113,6 +113,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     if (step.id === 'evidence') turn.marked = new Set();
     [confirmedStep, turn.decidedAt] = [step.id, history.now()];
     turn.mayStayStopped = mayStayStopped(confirmed);
+    turn.wasDrainShown = lastScreen().some((text) => text.includes('before-stop'));
     turn.permits = [
       ...(phase.command
         ? [{ on: receivingHosts(step, run.context)[0] ?? null, command: phase.command }]

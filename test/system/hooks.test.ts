@@ -4,7 +4,7 @@ import type { CheckContext } from '../../source/change/checks/check.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { changePage } from '../../source/change/describe/record.ts';
 import { applicationsInTheWay, waiverChoices } from '../../source/change/describe/waiting.ts';
-import { currentOutages } from '../../source/change/engine/run-outages.ts';
+import { currentOutages } from '../../source/change/history/outages.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
 import { planContent } from '../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../source/change/review/plan-differences.ts';
@@ -508,19 +508,6 @@ describe('in simulated time', () => {
     change.send({ kind: 'work-done' });
     expect((await drive(change, careless)).how).toBe('finished');
     expect([calls('h2'), machine('h2').files.has(OWED)]).toEqual(['after-start ready', false]);
-    // Version 0.9.0 goes on at the step that a record names, and takes all before it for done.
-    expect(change.snapshot().steps.map(({ id }) => id)).toEqual([
-      'preflight',
-      'traffic',
-      'stop',
-      'work',
-      'start',
-      'names-after-start',
-      `containers:${h2}`,
-      'hook-after-start',
-      `traffic:${h2}`,
-      'summary',
-    ]);
   });
 
   it('runs after-start only when the containers are back that a restart of Docker has left behind', async () => {

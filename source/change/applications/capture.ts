@@ -5,8 +5,8 @@ import { type CheckContext, readsOn } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { type SavedState, saveEach } from '../saved-state.ts';
 import type { CommandAction } from '../steps/action.ts';
-import { alsoReading, alsoSaving } from '../steps/builders.ts';
-import { commandOf, hostAddresses, type Step } from '../steps/step.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
+import { hostAddresses } from '../steps/step.ts';
 import { additionsToSave, captureAdditions, namesAreKnown, planAdditions } from './additions/capture.ts';
 import { noteRemovedNames } from './additions/removed-names.ts';
 import { additionsState, formatKept, NOT_CAPTURED_YET } from './additions/saved-additions.ts';
@@ -23,29 +23,21 @@ import {
 // What a host saves before it stops weave, so that it can bring that back by itself.
 
 /**
- * Makes a stop save the units and the additions of these hosts, for the step that restores them. With `mayReboot` they
+ * Saves the units and the additions of these hosts at their stop, for the step that restores them. With `mayReboot` they
  * also note their containers, in case that they return with another address, where this change can't follow.
  */
-export function withRestoreDataOn(
-  stop: Step,
+export function keepForRestoreOn(
   hosts: readonly HostConfig[],
   saved: SavedState,
   change: StoppingChange,
   mayReboot: boolean,
-): Step {
-  const action = commandOf(stop);
-  if (!action || hosts.length === 0) return stop;
+): Safeguard {
   const ids = hostAddresses(hosts);
   const hasUnits = (context: CheckContext, id: HostAddress) =>
     restoresUnits(context.saved, id) || unitsToRestore(context, id, change).length > 0;
   const takeFile = (id: HostAddress) => unitState.write({ isPlanned: true, isKept: true }, id);
-  const saveBefore = (context: CheckContext): SavedState => ({
-    ...action.saveBefore?.(context),
-    ...saveEach(ids, (id) => ({
-      ...captureAdditions(context, id),
-      ...(hasUnits(context, id) && takeFile(id)),
-    })),
-  });
+  const saveBefore = (context: CheckContext): SavedState =>
+    saveEach(ids, (id) => ({ ...captureAdditions(context, id), ...(hasUnits(context, id) && takeFile(id)) }));
   const saveOnHost: CommandAction['saveOnHost'] = ({ on, command }, context) => {
     const host = hosts.find(({ address }) => address === on);
     if (host === undefined) return command;
@@ -62,10 +54,12 @@ export function withRestoreDataOn(
     return additions ? keepingAdditions(host, formatKept(additions), inner) : inner;
   };
   const unsaved = ids.filter((id) => additionsState.read(saved, id).count === NOT_CAPTURED_YET);
-  const keeping = {
-    ...alsoReading(stop, readsOn(ids, 'names', 'applications')),
-    preconditions: [...stop.preconditions, ...(unsaved.length > 0 ? [namesAreKnown(unsaved)] : [])],
-    action: { ...action, saveBefore, saveOnHost, unchanged: [...(action.unchanged ?? []), EXIT_NOT_KEPT] },
+  return {
+    reads: readsOn(ids, 'names', 'applications'),
+    preconditions: unsaved.length > 0 ? [namesAreKnown(unsaved)] : [],
+    saveBefore,
+    saveOnHost,
+    unchanged: [EXIT_NOT_KEPT],
     // A unit or a name may be new since the pre-check, and the question must show its return, too.
     observe: (context: CheckContext) =>
       saveEach(ids, (id) => ({
@@ -73,8 +67,8 @@ export function withRestoreDataOn(
         ...planAdditions(context, id),
         ...noteRemovedNames(context, id),
       })),
+    saveState: (context) => saveEach(foundStopped(context, ids, change), takeFile),
   };
-  return alsoSaving(keeping, (context) => saveEach(foundStopped(context, ids, change), takeFile));
 }
 
 /** Returns the hosts on which a stop had nothing to do, and an earlier change has left units to start. */

@@ -8,7 +8,8 @@ import { inconclusive } from '../checks/result.ts';
 import { lockHeldOn } from '../checks/service/service.ts';
 import { defineState, flagField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import { alsoReading, alsoSaving, step, waitUpTo } from '../steps/builders.ts';
+import { step, waitUpTo } from '../steps/builders.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
 import { requireHost, type Step } from '../steps/step.ts';
 import { type ChangeScope, isMaintenance, type Turn } from '../steps/turn.ts';
 import { nothingToUndo } from '../steps/undo.ts';
@@ -99,15 +100,13 @@ export function reviveStep(host: HostConfig): Step {
   });
 }
 
-/** Makes the start of a maintenance plan that step, if the host had containers. */
-export function withContainersStepPlanned(start: Step, turn: Turn, { saved }: ChangeScope): Step {
-  const id = start.on;
-  if (id === null || !isMaintenance(turn) || !isInTurn(saved, id)) return start;
+/** Plans that step at the start of a maintenance, if the host had containers. */
+export function planContainersStep(turn: Turn, { saved }: ChangeScope): Safeguard | undefined {
+  const id = turn.start?.on;
+  if (!id || !isMaintenance(turn) || !isInTurn(saved, id)) return undefined;
   // A resumed change may have yet to read the host's list.
-  if (!isListOnHost(saved, id) && !savedBaseline(saved, id)?.applications.some(isContainer)) return start;
-  return alsoSaving(alsoReading(start, readsOn([id], 'applications')), () =>
-    state.write({ hasStep: true }, id),
-  );
+  if (!isListOnHost(saved, id) && !savedBaseline(saved, id)?.applications.some(isContainer)) return undefined;
+  return { reads: readsOn([id], 'applications'), saveState: () => state.write({ hasStep: true }, id) };
 }
 
 export function containersStep(turn: Turn, { saved, hosts }: ChangeScope): Step | undefined {

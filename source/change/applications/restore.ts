@@ -262,7 +262,7 @@ export const restoreStep = (
     title: msg`${work} on ${listHosts(ids)}`,
     ...texts,
     on: singleHost?.address ?? null,
-    isRestore: true,
+    stage: 'restore',
     // The operator may skip the step, and is shown this reason.
     optional: 'the end of the change lists what is missing',
     reads: hasFixedAddresses ? readsOn(peers) : [],
@@ -271,6 +271,7 @@ export const restoreStep = (
       ...(singleHost
         ? commandAction((context) => command(singleHost, context))
         : parallelAction(hosts, command)),
+      varies: true,
       inJob: (id, context) =>
         restoreInJob(requireHost(hosts, id), context, unitState.read(saved, id).isKept === true, change),
     },

@@ -2,7 +2,8 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { changeState, type SavedState, saveEach } from '../saved-state.ts';
 import { alsoChecking, alsoReading, alsoSaving } from '../steps/builders.ts';
-import { hostAddresses, type Step, stepHosts } from '../steps/step.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,
@@ -17,7 +18,7 @@ import { findAtRisk } from './additions/at-risk.ts';
 import { warnOfLeftovers } from './additions/leftovers.ts';
 import { additionsState, NOT_CAPTURED_YET, restoresAdditions } from './additions/saved-additions.ts';
 import { warnOfUnrestorable } from './additions/unrestorable.ts';
-import { withRestoreDataOn } from './capture.ts';
+import { keepForRestoreOn } from './capture.ts';
 import { restoreStep, stateAfterRestore } from './restore.ts';
 import { restoresUnits, unitState, unitsToRestore } from './stopped-units.ts';
 
@@ -65,26 +66,25 @@ export function withRestorePlan(preCheck: Step, change: ChangeScope): Step {
 }
 
 /**
- * Makes a stop save what its hosts must have again. It skips a host that an earlier turn has stopped, unless that has a
+ * Saves at a stop what its hosts must have again. It skips a host that an earlier turn has stopped, unless that has a
  * restore planned: planning one now would insert a step among those that are already done.
  */
-export function withRestoreData(stop: Step, turn: Turn, change: ChangeScope): Step {
-  if (!isRestart(turn)) return stop;
+export function keepForRestore(turn: Turn, change: ChangeScope): Safeguard | undefined {
+  if (!isRestart(turn)) return undefined;
   const { hosts, turns, saved } = change;
   const stoppedBefore = restartedHosts(turns.slice(0, positionOf(turn, change)));
-  const ids = stepHosts(stop).filter((id) => !stoppedBefore.includes(id) || needsRestore(saved, id));
+  const ids = turnHosts(turn).filter((id) => !stoppedBefore.includes(id) || needsRestore(saved, id));
   const keeping = hosts.filter(({ address }) => ids.includes(address));
-  return withRestoreDataOn(stop, keeping, saved, change, isMaintenance(turn));
+  return keeping.length > 0 ? keepForRestoreOn(keeping, saved, change, isMaintenance(turn)) : undefined;
 }
 
-/** Returns the restore that follows the start of a turn, in the group of that start. */
+/** Returns the restore that follows the start of a turn. */
 export function restoreAfter(turn: Turn, change: ChangeScope): Step | undefined {
   const [start, hosts] = [startOf(turn), restoredHosts(turn, change)];
   if (start === undefined || hosts.length === 0) return undefined;
   const peers = presentPeers(change);
   return {
     ...restoreStep(`names-after-${start.id}`, hosts, peers, change.saved, change),
-    group: start.group,
     saveState: (context) => saveEach(hostAddresses(hosts), (id) => stateAfterRestore(context, id)),
     // Otherwise weave may have been stopped for long, and a name may have moved to any peer.
     ...(finishesAlone(turn) ? { undo: start.undo } : { reads: readsOn(peers) }),

@@ -12,7 +12,7 @@ import {
   warn,
   withCommands,
 } from '../checks/result.ts';
-import { isWaived, saveDecision } from '../decisions.ts';
+import { isWaived } from '../decisions.ts';
 import type { SavedState } from '../saved-state.ts';
 import { expectedUnits, savedBaseline } from './baseline.ts';
 import { containerFault } from './health.ts';
@@ -149,13 +149,3 @@ export const nothingIsGone = (watch: Watch, listedIn = watch.hostsIn): Check =>
       }),
     );
   });
-
-/** Returns, as saved state, the decision to go on without these. One that seems well still warns if it fails later. */
-export const waiveApplications = (saved: SavedState, awaited: readonly AwaitedApplication[]): SavedState => ({
-  ...saveDecision(saved, 'waived', awaited),
-  ...saveDecision(
-    saved,
-    'accepted',
-    awaited.filter(({ seemsWell }) => !seemsWell),
-  ),
-});

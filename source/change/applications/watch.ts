@@ -2,20 +2,16 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
 import { isWeaveStopped, withoutLeftOutHosts } from '../checks/host-lookup.ts';
-import { awaitsStop, findHook, hostsToDrain, runsHooks } from '../hooks/state.ts';
+import { awaitsStop, findHook, runsHooks } from '../hooks/state.ts';
 import { changeState, defineState, flagField, listField, type SavedState, saveEach } from '../saved-state.ts';
-import {
-  alsoChecking,
-  alsoReading,
-  alsoSaving,
-  alsoSavingBefore,
-  alsoSavingBeforeDrain,
-} from '../steps/builders.ts';
-import { hostAddresses, type Step, startsWeave, stepHosts, trafficOf } from '../steps/step.ts';
+import { alsoChecking, alsoReading, alsoSaving } from '../steps/builders.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
+import { hostAddresses, type Step, trafficOf } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,
   isRestart,
+  startOf,
   type Turn,
   takesPeerOut,
   turnHosts,
@@ -67,41 +63,38 @@ const asksAbout = (context: CheckContext, own: readonly HostAddress[], id: HostA
   savedBaseline(context.saved, id)?.backAt !== NEVER_STOPPED ||
   (!own.includes(id) && own.some((one) => hasAnythingAtStake(context, one)));
 
-/**
- * Makes the stop of a restart save the baselines. Its own hosts get theirs before a drain, which may stop applications,
- * and the others only after the second guard. A stop that finds weave stopped sends nothing, and so saves them at its end.
- */
-export function withApplicationBaseline(stop: Step, turn: Turn, { hosts, saved, change }: Site): Step {
-  if (!isRestart(turn)) return stop;
-  const own = stepHosts(stop);
+const saveBaselines = (context: CheckContext, ids: readonly HostAddress[], turn: Turn, { change }: Site) => {
+  const own = turnHosts(turn);
   const kind = finishesAlone(turn) ? 'job' : 'open';
-  const capture = (context: CheckContext, ids: readonly HostAddress[]) =>
-    saveEach(ids, (id) =>
-      captureBaseline(
-        context,
-        id,
-        own.includes(id) ? kind : 'elsewhere',
-        change,
-        asksAbout(context, own, id),
-      ),
-    );
-  let step = alsoReading(stop, readsOn(own, 'applications'));
-  if (hostsToDrain(turn, saved).length > 0)
-    step = alsoSavingBeforeDrain(step, (context) => capture(context, own));
-  step = alsoSavingBefore(step, (context) => capture(context, [...new Set([...own, ...hosts])]));
-  return alsoSaving(step, (context) =>
-    capture(
-      context,
-      own.filter((id) => isWeaveStopped(context, id) && !isInTurn(context.saved, id)),
-    ),
+  return saveEach(ids, (id) =>
+    captureBaseline(context, id, own.includes(id) ? kind : 'elsewhere', change, asksAbout(context, own, id)),
   );
+};
+
+/** Saves the baselines of a restart's own hosts before their drain, which may stop applications. */
+export const baselinesBeforeDrain = (turn: Turn, site: Site): Safeguard | undefined =>
+  isRestart(turn)
+    ? { saveBefore: (context) => saveBaselines(context, turnHosts(turn), turn, site) }
+    : undefined;
+
+/** Saves the baselines of all hosts at the stop of a restart. One that finds weave stopped sends nothing, and so saves at its end. */
+export function baselinesAtStop(turn: Turn, site: Site): Safeguard | undefined {
+  if (!isRestart(turn)) return undefined;
+  const own = turnHosts(turn);
+  const foundStopped = (context: CheckContext) =>
+    own.filter((id) => isWeaveStopped(context, id) && !isInTurn(context.saved, id));
+  return {
+    reads: readsOn(own, 'applications'),
+    saveBefore: (context) => saveBaselines(context, [...new Set([...own, ...site.hosts])], turn, site),
+    saveState: (context) => saveBaselines(context, foundStopped(context), turn, site),
+  };
 }
 
 /** Holds a stop or a reset back while a replica may be missing. */
-export function withReplicaGuard(stop: Step, site: Site): Step {
+export function replicaGuard(turn: Turn, site: Site): Safeguard | undefined {
   const { hosts, saved, change } = site;
-  if (hosts.length === 0) return stop;
-  const own = stepHosts(stop);
+  if (hosts.length === 0) return undefined;
+  const own = turnHosts(turn);
   const guard = stopGuard(own, hosts);
   // A deletion leaves the list at this stop, so it is asked about even if only a later stop has anything at stake.
   const listed = (context: CheckContext) =>
@@ -113,20 +106,18 @@ export function withReplicaGuard(stop: Step, site: Site): Step {
     );
   const awaited = (context: CheckContext) => listed(context).filter((id) => asksAbout(context, own, id));
   // A restart of several at once is no turn, and may be the rollback for an application that has failed.
-  const waits = startsWeave(stop)
-    ? []
-    : [
-        applicationsAreBack(saved, { ...site, hostsIn: awaited }),
-        nothingIsGone({ ...site, hostsIn: awaited }, listed),
-      ];
+  const waits =
+    startOf(turn) === turn.stop
+      ? []
+      : [
+          applicationsAreBack(saved, { ...site, hostsIn: awaited }),
+          nothingIsGone({ ...site, hostsIn: awaited }, listed),
+        ];
   return {
-    ...alsoSavingBefore(stop, guard.accept),
-    preconditions: [...stop.preconditions, ...waits, guard.check],
+    saveBefore: guard.accept,
+    preconditions: [...waits, guard.check],
     rechecksAfterAnswer: true,
-    observe: (context, since) => ({
-      ...stop.observe?.(context, since),
-      ...saveEach(hosts, (id) => observeHost(context, id, since)),
-    }),
+    observe: (context, since) => saveEach(hosts, (id) => observeHost(context, id, since)),
   };
 }
 

@@ -8,9 +8,11 @@ import { findMissing, type Missing } from '../applications/missing.ts';
 import { awaitedResult } from '../applications/wait.ts';
 import { workloadOn } from '../applications/workload.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { hostsAtAfterStart } from '../engine/after-start.ts';
 import type { Run } from '../engine/run.ts';
+import { currentStep } from '../engine/run-update.ts';
+import { watchedHosts, watchedStep } from '../engine/watched-hosts.ts';
 import { TIME_LIMIT } from '../hooks/describe.ts';
+import { findJobPart } from '../turn/job-record.ts';
 import { indentedLine } from './panel.ts';
 import type { Wait } from './wait.ts';
 import { sortApplications } from './waiting.ts';
@@ -48,6 +50,18 @@ function doubtsAbout(context: CheckContext, id: HostAddress): readonly Message[]
       ({ name, says }) =>
         msg`The container ${name} on ${hostRef(id)} ${says}. The hook may be waiting for it.`,
     );
+}
+
+/** Returns the hosts that were seen at their hook after-start since the current command began. */
+function hostsAtAfterStart(run: Run): readonly HostAddress[] {
+  const [hook, phase, { context }] = [watchedStep(run), run.phases[run.at], run];
+  if (!hook || !context || phase?.phase !== 'running') return [];
+  const job = phase.detour || hook === currentStep(run) ? undefined : hook.job;
+  return watchedHosts(run).filter((id) => {
+    const reading = context.readings.get(id);
+    if (reading?.kind !== 'facts' || reading.at <= phase.since) return false;
+    return job === undefined || findJobPart(context, id, job, hook.id)?.end === null;
+  });
 }
 
 /** Adds to the wait for a command what is not back on the hosts that are at their hook after-start. */

@@ -23,7 +23,7 @@ function checkingText(run: Run, step: Step, since: Millis): Message {
   const phase = run.phases[run.at];
   if (phase?.phase === 'checking' && phase.answer)
     return 'Checking that nothing has failed while the question was open. The step then begins.';
-  if (run.drained.length > 0)
+  if (run.prepared.length > 0)
     return 'Checking that nothing has failed during the drain. The step then goes on.';
   const retested = run.retests?.filter((retest) => retest.since === since).map(({ host }) => host) ?? [];
   if (retested.length > 0) return msg`Testing the traffic again, because ${listHosts(retested)} may be back.`;

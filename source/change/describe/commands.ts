@@ -12,7 +12,7 @@ import { buildTasks, stepsTitle, tasksToConfirm } from '../engine/tasks.ts';
 import { formatStepHosts } from '../engine/titles.ts';
 import { beginsJob } from '../steps/job.ts';
 import { type Step, stepCommands } from '../steps/step.ts';
-import { collapsedFileLines, effectLines } from './effects.ts';
+import { collapsedFileLines, effectLines, withPreparations } from './effects.ts';
 import {
   type DraftLine,
   indentedLine,
@@ -154,7 +154,7 @@ export const commandSections = (
   };
   const details = [
     { title: 'NEW FILES', lines: collapsedFileLines(run, stepsByTask.flat()) },
-    ...scriptSections(run, stepsByTask.flat()),
+    ...scriptSections(run, withPreparations(run, stepsByTask.flat())),
   ];
   // Once the command has run, its output matters more than its script.
   const sections = hasRun ? [summary, printed, ...details] : [summary, ...details, printed];

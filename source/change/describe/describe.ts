@@ -6,9 +6,9 @@ import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
-import { currentOutages } from '../engine/run-outages.ts';
 import { currentTask, hostCount } from '../engine/tasks.ts';
 import { renderForRun } from '../engine/titles.ts';
+import { currentOutages } from '../history/outages.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
@@ -60,7 +60,7 @@ const currentStepState = (
       isGroupConfirmed &&
       task &&
       run.at > task.first &&
-      run.drained.length === 0 &&
+      run.prepared.length === 0 &&
       hostCount(task.steps) > 1
     )
       return runningWait(run, step, task, since);

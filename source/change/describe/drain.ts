@@ -1,9 +1,9 @@
 import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { HOOK_TIME } from '../../remote/hooks.ts';
-import { drainedHosts } from '../engine/drain.ts';
+import { preparedHosts } from '../engine/preparation.ts';
 import type { Run } from '../engine/run.ts';
-import { TIME_LIMIT } from '../hooks/describe.ts';
+import { hookOfDetour, TIME_LIMIT } from '../hooks/describe.ts';
 import { type DraftPanel, indentedLine, line, panelAction } from './panel.ts';
 import type { Wait } from './wait.ts';
 
@@ -18,13 +18,14 @@ export function drainWait({ phases, at, pausing, lock }: Run): Wait | null {
     const awaited = msg`Checking that ${hostsWithVerb(leaving.hosts, 'is', 'are')} back in service.`;
     return { title: 'checking', awaited, since, hosts: leaving.hosts, needs: 'login', actions: [] };
   }
-  if (phase?.phase !== 'running' || !phase.hook) return null;
-  const { name, hosts } = phase.hook;
+  if (phase?.phase !== 'running' || !phase.detour) return null;
+  const { step, hosts, purpose } = phase.detour;
+  const name = hookOfDetour(step.stage);
   const names = listHosts(hosts);
   const seen = [indentedLine(`The hook ${name} may take up to ${TIME_LIMIT}.`)];
   const common = { since: phase.since, hosts, needs: 'login', seen } as const;
   if (name === 'after-start') {
-    const awaited = msg`Putting ${names} back into service.${phase.leaving ? ' Weave was not stopped.' : ''}`;
+    const awaited = msg`Putting ${names} back into service.${purpose.kind === 'early' ? '' : ' Weave was not stopped.'}`;
     return { ...common, title: 'putting back', awaited, actions: [] };
   }
   return {
@@ -42,7 +43,7 @@ export function drainWait({ phases, at, pausing, lock }: Run): Wait | null {
 
 /** Begins the panel of a step with the hosts that wait for their stop, and says that a pause puts them back. */
 export function withDrainedHosts(run: Run, shown: DraftPanel): DraftPanel {
-  const hosts = drainedHosts(run);
+  const hosts = preparedHosts(run);
   const phase = run.phases[run.at]?.phase;
   if (hosts.length === 0 || phase === 'running' || phase === 'verifying') return shown;
   const notice = msg`${hostsWithVerb(hosts, 'is', 'are')} drained, and weave still runs there.${phase === 'checking' ? '' : ' The hook before-stop runs again before the stop.'}`;
@@ -60,7 +61,7 @@ export function withDrainedHosts(run: Run, shown: DraftPanel): DraftPanel {
 }
 
 /** Says what becomes of the drained hosts if the console leaves now; null if there are none. */
-export function describeLeftDrain({ drained }: Run): Message | null {
+export function describeLeftDrain({ prepared: drained }: Run): Message | null {
   if (drained.length === 0) return null;
   const hosts = listHosts(drained.map(({ on }) => on));
   return msg`Weave is not stopped on ${hosts}. Once its drain has ended, the host runs after-start by itself.`;

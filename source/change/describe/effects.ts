@@ -2,12 +2,20 @@ import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
 import { allHostRefs, type Message, messageKey, msg, pathRef } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import type { Command } from '../../remote/command.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { hostCount } from '../engine/tasks.ts';
 import { formatStepHosts, renderForRun } from '../engine/titles.ts';
-import { commandOf, receivingHosts, type Step, stepCommands, stepDiff } from '../steps/step.ts';
+import {
+  commandOf,
+  isAlreadyDone,
+  preparationOf,
+  receivingHosts,
+  type Step,
+  stepCommands,
+  stepDiff,
+} from '../steps/step.ts';
 import { diffLine, diffLines } from './diff-lines.ts';
 import { type DraftLine, indentedLine, line, pastedLine, renderPanelLines } from './panel.ts';
 
@@ -44,12 +52,39 @@ const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
 /** Where effects are shown. A question names a hook without its line, and only a printed plan collapses no file. */
 type Place = 'question' | 'command-page' | 'printed-plan';
 
+/** Returns the preparation that is shown with a step: the first one that needs it, and has work. */
+function preparationShownWith(run: Run, step: Step): Step | undefined {
+  const { context } = run;
+  const preparation = preparationOf(allSteps(run), step);
+  const served = preparation
+    ? allSteps(run).filter(({ id }) => preparation.prepares?.steps.includes(id))
+    : [];
+  const first = served.find((one) => context && !isAlreadyDone(one, context)) ?? served.at(-1);
+  return first?.id === step.id ? preparation : undefined;
+}
+
+/** Returns the texts of a step's commands. That of its preparation goes in front, as a person would paste it. */
+function commandTexts(run: Run, step: Step, place: Place) {
+  const { context } = run;
+  if (context === null) return [];
+  const preparation = preparationShownWith(run, step);
+  const before = preparation ? stepCommands(preparation, context) : [];
+  return stepCommands(step, context).map(({ on, command }) => {
+    const first = before.find((one) => one.on === on)?.command;
+    if (place === 'question') {
+      const { says, does } = command.brief ?? command;
+      return { on, lead: first?.brief?.does, says, does };
+    }
+    const says = [first?.says, command.says].filter(Boolean).join(' && ') || undefined;
+    const does =
+      first?.does && command.does ? msg`${command.does} ${first.does}` : (command.does ?? first?.does);
+    return { on, lead: undefined, says, does };
+  });
+}
+
 /** Returns the lines of a step's commands. Each part names its hosts, unless it is for all of the step, or of `among`. */
 function commandLines(run: Run, step: Step, place: Place, among?: number): readonly DraftLine[] {
-  const commands = (run.context === null ? [] : stepCommands(step, run.context)).map(({ on, command }) => {
-    const texts: NonNullable<Command['brief']> = (place === 'question' && command.brief) || command;
-    return { on, lead: texts.lead, says: texts.says, does: texts.does };
-  });
+  const commands = commandTexts(run, step, place);
   type Shown = (typeof commands)[number];
   const linesBy = (
     keyOf: (one: Shown) => unknown,
@@ -157,4 +192,12 @@ export const collapsedFileLines = (run: Run, steps: readonly Step[]): readonly D
     const diff = stepDiffLines(run, step);
     if (!isCollapsedFile(run, step, diff)) return [];
     return [line(`${shownPath(run, step) ?? ''} on ${formatStepHosts(run, [step])}:`), ...diff.map(diffLine)];
+  });
+
+/** Returns the steps with the preparations that they need, in the order in which they are sent. */
+export const withPreparations = (run: Run, steps: readonly Step[]): readonly Step[] =>
+  steps.flatMap((step) => {
+    const preparation = preparationShownWith(run, step);
+    const hasWork = preparation && run.context && stepCommands(preparation, run.context).length > 0;
+    return hasWork ? [preparation, step] : step;
   });

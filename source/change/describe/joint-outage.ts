@@ -1,7 +1,7 @@
 import { formatClock, listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import { openJointOutage, slowDrains } from '../engine/joint-outage.ts';
+import { openJointOutage, slowHosts } from '../engine/joint-outage.ts';
 import type { Run } from '../engine/run.ts';
 import { TIME_LIMIT } from '../hooks/describe.ts';
 import { nobodyOf } from '../outages/describe.ts';
@@ -15,7 +15,7 @@ const SLOW_DRAIN: Millis = 10_000;
 
 /** Returns the wait for such a drain, with the ways to end it. Any other wait stays as it is. */
 export function withSlowDrains(run: Run, wait: Wait, now: Millis): Wait {
-  const hosts = slowDrains(run);
+  const hosts = slowHosts(run);
   if (hosts.length === 0 || run.lock.kind !== 'held') return wait;
   const text = msg`The restart waits for before-stop on ${listHosts(hosts)}, for up to ${TIME_LIMIT}.`;
   const isSlow = now - wait.since >= SLOW_DRAIN;
@@ -39,6 +39,6 @@ export function withOutageClock(run: Run, shown: DraftPanel, now: Millis): Draft
 
 /** Returns the question whether to stop waiting, and what to know before answering it. */
 export const describeInterruption = (run: Run): readonly Message[] => [
-  msg`Stop waiting for the drain of ${listHosts(slowDrains(run))}, and restart now?`,
+  msg`Stop waiting for the drain of ${listHosts(slowHosts(run))}, and restart now?`,
   'This kills before-stop there. What it was waiting for, such as an open request, may fail in the restart. The log keeps your decision.',
 ];

@@ -5,17 +5,17 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { isUnreachable } from '../engine/absence.ts';
-import { drainedHosts } from '../engine/drain.ts';
+import { currentPreparation, preparedHosts } from '../engine/preparation.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
 import { owesByChange } from '../history/debts.ts';
-import { commandOf, stepHosts } from '../steps/step.ts';
+import { stepHosts } from '../steps/step.ts';
 import { type DraftPanel, line, panelAction } from './panel.ts';
 
 // A drain that was broken off leaves its host out of service. After a reboot, no watchdog puts it back.
 
 function describeLeftHost(run: Run, context: CheckContext, id: HostAddress): Message | null {
-  const drain = run.drained.find(({ on }) => on === id);
+  const drain = run.prepared.find(({ on }) => on === id);
   if (isUnreachable(context, id)) return drain ? msg`${hostRef(id)} may still be drained.` : null;
   if (!owesByChange(context, id, run.id)) return null;
   const bootId = knownValue(lookUpHost(context, id).state?.lastReading?.facts.bootId);
@@ -27,14 +27,14 @@ function describeLeftHost(run: Run, context: CheckContext, id: HostAddress): Mes
 export function withHostsLeftDrained(run: Run, shown: DraftPanel): DraftPanel {
   const [step, { context }] = [currentStep(run), run];
   const isIdle = ['failed', 'blocked', 'ready'].includes(run.phases[run.at]?.phase ?? '');
-  if (!step || !context || !isIdle || !commandOf(step)?.drain || run.sent.has(step.id)) return shown;
+  if (!step || !context || !isIdle || !currentPreparation(run) || run.sent.has(step.id)) return shown;
   const left = stepHosts(step).flatMap((id) => {
-    const text = drainedHosts(run).includes(id) ? null : describeLeftHost(run, context, id);
+    const text = preparedHosts(run).includes(id) ? null : describeLeftHost(run, context, id);
     return text === null ? [] : { id, text };
   });
   if (left.length === 0) return shown;
   const canPutBack = ({ id }: (typeof left)[number]) =>
-    run.lock.kind === 'held' && run.drained.some(({ on }) => on === id) && !isUnreachable(context, id);
+    run.lock.kind === 'held' && run.prepared.some(({ on }) => on === id) && !isUnreachable(context, id);
   const putBack = panelAction('pause', msg`put ${listHosts(left)} back into service, and pause`, 'put back');
   return {
     ...shown,

@@ -5,8 +5,8 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
-import { currentOutages } from '../engine/run-outages.ts';
 import { seemsDead } from '../history/next-change.ts';
+import { currentOutages } from '../history/outages.ts';
 import { type DraftLine, indentedLine, line, type PanelAction } from './panel.ts';
 
 /** A reason why a change may not go on without a person. */

@@ -28,11 +28,11 @@ export const WORK_STATES = {
   overdue: { state: 'not back from its reboot', phase: 'blocked' },
 } as const satisfies Record<string, Status>;
 
-function describeDrain({ drained, phases, at }: Run): string | null {
+function describeDrain({ prepared, phases, at }: Run): string | null {
   const phase = phases[at];
-  if (phase?.phase !== 'running') return drained.length > 0 ? 'drained' : null;
-  if (!phase.hook) return null;
-  return phase.hook.name === 'before-stop' ? 'draining' : 'putting back';
+  if (phase?.phase !== 'running') return prepared.length > 0 ? 'drained' : null;
+  if (!phase.detour) return null;
+  return phase.detour.step.stage === 'drain' ? 'draining' : 'putting back';
 }
 
 function describeStep({ sent }: Run, step: Step, phase: Status['phase']): string {

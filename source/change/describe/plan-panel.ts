@@ -6,10 +6,18 @@ import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { buildTasks, type Task, tasksToConfirm } from '../engine/tasks.ts';
 import { fullTitle, renderForRun } from '../engine/titles.ts';
 import { fitRow } from '../row.ts';
-import { commandOf, hostAddresses, maintenanceOf, optionalReason, type Step } from '../steps/step.ts';
+import {
+  commandOf,
+  hostAddresses,
+  maintenanceOf,
+  optionalReason,
+  preparationOf,
+  type Step,
+} from '../steps/step.ts';
 import { shownPath } from './effects.ts';
 import {
   cancelAction,
@@ -87,7 +95,7 @@ const taskSummary = (run: Run, { steps }: Task): string => {
   // Several commands on one host are too long for a line.
   const restarts =
     commandOf(first)?.weave === 'stops' && steps.some((step) => commandOf(step)?.weave === 'starts');
-  if (first?.group?.isTurn || restarts) return '';
+  if (first?.group?.isTurn || restarts || preparationOf(allSteps(run), first)) return '';
   if (!first || !run.context) return '';
   return stepCommand(first, run.context)?.says ?? '';
 };

@@ -7,7 +7,7 @@ import { applicationRows, forecastApplications } from '../applications/forecast.
 import type { CheckContext } from '../checks/check.ts';
 import { describeContainers } from '../checks/network/containers.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
-import { jointDrainIn } from '../engine/expected-outages.ts';
+import { jointOutageIn } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
@@ -23,7 +23,7 @@ import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages
 type Subject = (run: Run, context: CheckContext) => readonly Row[];
 
 const jointDrain: Subject = (run) => {
-  const drain = jointDrainIn(run, allSteps(run));
+  const drain = jointOutageIn(run, allSteps(run));
   if (drain === null) return [];
   const who = drain.isWholeSite ? 'all hosts' : listHosts(drain.hosts);
   const text = msg`at most ${formatDuration(drain.atMost)} from the first drain on: ${who}`;

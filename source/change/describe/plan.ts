@@ -17,7 +17,7 @@ import { formatStepHosts, fullTitle, renderForRun, runNames } from '../engine/ti
 import type { Procedure } from '../procedure.ts';
 import { commandOf, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
-import { effectLines, hasKnownEffect } from './effects.ts';
+import { effectLines, hasKnownEffect, withPreparations } from './effects.ts';
 import { describeRowGaps, LABEL_WIDTH, paddedLabel, planRows } from './plan-rows.ts';
 import { distinctReasons } from './reasons.ts';
 import { isIrreversible } from './risks.ts';
@@ -190,7 +190,7 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
   const tasks = tasksToConfirm(buildTasks(run));
   return procedure.steps(saved).flatMap((step) => {
     if (isLeftOut(step, run.context ?? context)) return [`# (left out) ${render(step.title)}`, ''];
-    const taskIndex = tasks.findIndex(({ steps }) => steps.includes(step));
+    const taskIndex = tasks.findIndex(({ steps }) => withPreparations(run, steps).includes(step));
     const isCheck = step.action.kind === 'check-only';
     const unnumbered = isCheck ? '(automatic)' : '(no change needed)';
     const position = taskIndex >= 0 ? `${taskIndex + 1}/${tasks.length}` : unnumbered;

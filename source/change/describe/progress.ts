@@ -269,8 +269,8 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
  * Returns the action that shows the log of weave's unit, for a step that watches for an early failure, such as a start
  * of weave. Only peers have a page with their log, and it says nothing of a hook.
  */
-const logAction = ({ context }: Run, { on, wait, isAfterStart }: Step): readonly PanelAction[] => {
-  if (wait.failFastReason && !isAfterStart && context?.view.peers.some(({ id }) => id === on))
+const logAction = ({ context }: Run, { on, wait, stage }: Step): readonly PanelAction[] => {
+  if (wait.failFastReason && stage !== 'after-start' && context?.view.peers.some(({ id }) => id === on))
     return [panelAction('log', "show the unit's log", 'log')];
   return [];
 };

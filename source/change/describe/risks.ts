@@ -9,7 +9,7 @@ import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { attachedContainers, describeContainers } from '../checks/network/containers.ts';
 import { containersStoppingWithWeave } from '../checks/running.ts';
 import { isUnreachable } from '../engine/absence.ts';
-import { jointDrainIn, type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
+import { jointOutageIn, type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
@@ -117,7 +117,7 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
 
 /** Says how long nothing serves because these steps drain several hosts at once. Null if they don't. */
 export function describeDrainOutage(run: Run, steps: readonly Step[]): Message | null {
-  const drain = jointDrainIn(run, steps);
+  const drain = jointOutageIn(run, steps);
   return drain && describeJointDrain(drain);
 }
 

@@ -106,7 +106,8 @@ export const laterTurns = (run: Run, { group }: Step, shown: Fingerprints): read
   );
   const later = all.slice(at).filter((step) => isOtherTurn(step) && !sent.has(step.id));
   // The commands of a restore are not known in advance, so the confirmation of its restart covers it.
-  const doesSameAsShown = (step: Step) => step.isRestore || shownEffects.has(visibleEffect(step, context));
+  const doesSameAsShown = (step: Step) =>
+    commandOf(step)?.varies || shownEffects.has(visibleEffect(step, context));
   return stepsWithWork(later, context).filter(
     (step) => canBeConfirmedEarly(step, context) && doesSameAsShown(step),
   );

@@ -9,10 +9,10 @@ import { isAlreadyDone, runPostconditions, type Step, stepCommands } from '../st
 import { isLeftOut } from './absence.ts';
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
-import { hasDrainLapsed } from './drain.ts';
 import { outcomeFromJob } from './job.ts';
 import { followReboot } from './maintenance.ts';
 import { isAccepted, runPreconditions, stepCommand, unresolvedChecks } from './preconditions.ts';
+import { hasPreparationLapsed } from './preparation.ts';
 import { retestReturnedHosts } from './retest.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
 import { markStepVerified } from './run-steps.ts';
@@ -57,8 +57,8 @@ const isCoveredByGroup = (
     return now !== undefined && run.confirmedGroup?.get(id)?.same(now) === true;
   });
   if (!isAsConfirmed || step.action.kind !== 'command') return false;
-  // An override has had its question before the drain. Another question would bring another drain, without end.
-  if (run.drained.some((drain) => drain.step === step.id))
+  // An override has had its question before the preparation. Another question would repeat that, without end.
+  if (run.prepared.some((one) => one.step === step.id))
     return unresolvedChecks(run, step, checks).length === 0;
   return checks.every(
     (result) => needsNoAnswer(result) || (result.level === 'warn' && isAccepted(run, step, result)),
@@ -162,7 +162,7 @@ const startOrAsk = (
   const isConfirmed =
     isCoveredByGroup(run, step, checks, ready.shown) ||
     (!run.sent.has(step.id) && step.confirmedEarlier?.(context));
-  if (!isFresh || !isConfirmed || hasDrainLapsed(run, step))
+  if (!isFresh || !isConfirmed || hasPreparationLapsed(run))
     return [{ ...readyRun, confirmedGroup: null }, readEffects];
   return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
 };

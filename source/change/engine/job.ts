@@ -1,6 +1,5 @@
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
-import { EXIT_UNLINKED } from '../../remote/hooks.ts';
 import { jobCommand, outcomeOfPart } from '../../remote/job.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { HostCommand } from '../steps/action.ts';
@@ -14,16 +13,16 @@ import { allSteps, currentStep, runsOwnCommand } from './run-update.ts';
 // reading of the host serves the console that sent the job, and one that resumes.
 
 /**
- * Returns what the hosts get for these commands of the current step: the commands themselves, or the job that they
+ * Returns what the hosts get for these commands of the step `first`: the commands themselves, or the job that they
  * begin. `jobCommands` are those of the job's later steps.
  */
 export function withRestOfJob(
   run: Run,
+  first: Step,
   commands: readonly HostCommand[],
 ): { readonly commands: readonly HostCommand[]; readonly jobCommands?: readonly BatchCommand[] } {
   const { context, procedure } = run;
-  const first = currentStep(run);
-  if (context === null || first === undefined || !beginsJob(first)) return { commands };
+  if (context === null || !beginsJob(first)) return { commands };
   const jobCommands = restOfJob(allSteps(run), first).flatMap((step) =>
     commands.flatMap(({ on }) => {
       const action = stepHosts(step).includes(on) ? commandOf(step) : undefined;
@@ -64,7 +63,7 @@ const lostWithRecord = (because: string): Outcome => ({
  * holds while a host waits for a link, for which the step's checks wait without a limit.
  */
 export function outcomeFromJob(run: Run, step: Step, context: CheckContext): Outcome | null {
-  const { id, job, isRestore } = step;
+  const { id, job } = step;
   if (job === undefined || job.steps[0] === id || run.sent.has(id)) return null;
   const outcomes = stepHosts(step).flatMap((on) => {
     const noRecord = run.sent.has(job.steps[0] ?? '') && whyNoJobRecord(context, on);
@@ -72,11 +71,10 @@ export function outcomeFromJob(run: Run, step: Step, context: CheckContext): Out
     const part = hasReachedStart(context, on, job) ? findJobPart(context, on, job, id) : undefined;
     return (part && outcomeOfPart(part)) ?? [];
   });
-  const awaitsLink = (one: Outcome) =>
-    step.isAfterStart && one.kind === 'exited' && one.code === EXIT_UNLINKED;
+  const isLeft = (one: Outcome) => one.kind === 'exited' && one.code === commandOf(step)?.leftWaiting;
   const [outcome] = outcomes;
-  if (outcomes.some(awaitsLink) && outcomes.every((one) => awaitsLink(one) || succeeded(one))) return null;
-  return outcome && (!isRestore || isAlreadyDone(step, context)) ? outcome : null;
+  if (outcomes.some(isLeft) && outcomes.every((one) => isLeft(one) || succeeded(one))) return null;
+  return outcome && (!commandOf(step)?.varies || isAlreadyDone(step, context)) ? outcome : null;
 }
 
 /** Whether the step's command may have reached its host as a part of a job. */

@@ -4,7 +4,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { wasStartedSince } from '../checks/service/together.ts';
 import { runsOldWeave, savedOutages, withOutages } from '../outages/outages.ts';
-import { commandOf, receivingHosts, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step, stepHosts } from '../steps/step.ts';
 import { findJobPart } from '../turn/job-record.ts';
 import type { Run } from './run.ts';
 import { currentStep } from './run-update.ts';
@@ -33,20 +33,6 @@ function hostsWithoutRestart({ phases, at, sent }: Run, step: Step, context: Che
 export function isOnlyRetryLeft(run: Run, step: Step, context: CheckContext): boolean {
   const without = hostsWithoutRestart(run, step, context);
   return without.length > 0 && receivingHosts(step, context).every((id) => without.includes(id));
-}
-
-/**
- * Whether a lost console has got no further than the drain of this stop. The lock record says the same for both, but
- * only the stop begins an outage.
- */
-export function wasOnlyDrained(run: Run, step: Step, context: CheckContext): boolean {
-  if (!commandOf(step)?.drain || !stopsWeave(step)) return false;
-  if (savedOutages(run.saved).some(({ open }) => open?.step === step.id)) return false;
-  return stepHosts(step).every((id) => {
-    const { facts, container } = lookUpHost(context, id);
-    const hasJobBegun = step.job !== undefined && findJobPart(context, id, step.job, step.id) !== undefined;
-    return knownValue(facts?.running) === false && container?.status === 'running' && !hasJobBegun;
-  });
 }
 
 /** Returns the run with these hosts noted as having missed the step. It is the same run if that is no news. */

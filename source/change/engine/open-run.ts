@@ -13,7 +13,7 @@ import { commandOf, type Step } from '../steps/step.ts';
 import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep } from './run-steps.ts';
-import { journalEffect, type RunUpdate, withEffects } from './run-update.ts';
+import { journalEffect, pastPreparations, type RunUpdate, withEffects } from './run-update.ts';
 import { markStepUncertain } from './step-problems.ts';
 
 // Creates a run, the state of a change in progress: as a plan, as a new change, or from the record in the cluster's
@@ -32,7 +32,7 @@ const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): R
   lock: { kind: 'held' },
   lastNumber: 0,
   sent: new Set(),
-  drained: [],
+  prepared: [],
   doneByHand: new Map(),
   confirmedGroup: null,
   skipping: new Map(),
@@ -111,7 +111,7 @@ const resumedPhases = (
 ): readonly StepPhase[] => {
   const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recordedState);
   return steps.map((step, index): StepPhase => {
-    if (index >= at) return { phase: 'waiting' };
+    if (index >= at || step.prepares) return { phase: 'waiting' };
     if (!skippedSteps?.includes(step.id))
       return { phase: 'done', already: unchangedSteps?.includes(step.id) === true };
     const isHostAbsent = absentPeers?.includes(step.on ?? UNKNOWN_HOST);
@@ -147,8 +147,9 @@ const possiblySentSteps = (
   recordedStep: LockStep,
   { recordedIndex, startsAgain }: ResumePoint,
 ): readonly Step[] => {
-  const sendsCommand = ({ action }: Step, index: number) =>
-    action.kind === 'command' && phases[index]?.phase !== 'skipped';
+  // A host takes its preparation back by itself when the console is lost.
+  const isCommand = ({ action, prepares }: Step) => action.kind === 'command' && !prepares;
+  const sendsCommand = (step: Step, index: number) => isCommand(step) && phases[index]?.phase !== 'skipped';
   // `sent` tells which commands may have gone out: 'nothing', those of 'earlier' steps, or also that of 'this' step.
   const lastSentIndex = recordedStep.sent === 'this' ? recordedIndex : recordedIndex - 1;
   const sentSteps = steps.filter((step, index) => index <= lastSentIndex && sendsCommand(step, index));
@@ -158,9 +159,7 @@ const possiblySentSteps = (
   const hasSentUnknownCommands = recordedStep.sent !== 'nothing' && sentSteps.length === 0;
   if (startsAgain && hasSentUnknownCommands) return steps.filter(sendsCommand);
   // Or a step was skipped only after its command had been sent.
-  const skippedSteps = hasSentUnknownCommands
-    ? steps.slice(0, recordedIndex).filter(({ action }) => action.kind === 'command')
-    : [];
+  const skippedSteps = hasSentUnknownCommands ? steps.slice(0, recordedIndex).filter(isCommand) : [];
 
   const laterStepsOfSameBatch = recordedBatch(steps, recordedIndex, recordedStep.notes ?? {});
   return [...sentSteps, ...skippedSteps, ...laterStepsOfSameBatch];
@@ -179,7 +178,7 @@ export const resumeRun = (
   const { notes: recordedState = {} } = recordedStep;
   const steps = procedure.steps(recordedState);
   const { recordedIndex, startsAgain } = findResumePoint(steps, recordedStep);
-  const at = startsAgain ? 0 : recordedIndex;
+  const at = startsAgain ? 0 : pastPreparations(steps, recordedIndex);
   const saved = startsAgain ? withoutCopySource(recordedState) : recordedState;
 
   const phases = resumedPhases(steps, at, recordedState);

@@ -47,9 +47,10 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
   // With `rollingBack` saved, the procedure returns the rollback's steps. They begin with the change's own pre-check,
   // which doesn't run again, so the run continues at the first command.
   const steps = run.procedure.steps(saved);
-  const at = steps.findIndex(({ action }) => action.kind === 'command');
+  const at = steps.findIndex(({ action, prepares }) => action.kind === 'command' && !prepares);
   const phases = steps.map(
-    (_, index): StepPhase => (index < at ? { phase: 'done', already: false } : { phase: 'waiting' }),
+    ({ prepares }, index): StepPhase =>
+      index < at && !prepares ? { phase: 'done', already: false } : { phase: 'waiting' },
   );
   const [next, effects] = enterStep({ ...run, saved, at, phases, confirmedGroup: null, pausing: false }, now);
   return withEffects(next, ...givenUpEntries(run, step).map(journalEffect), ...effects);

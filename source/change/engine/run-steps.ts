@@ -16,6 +16,7 @@ import {
   endAfter,
   endRun,
   journalEffect,
+  pastPreparations,
   type RunUpdate,
   withEffects,
   withPhase,
@@ -120,10 +121,10 @@ export const completeStep = (
   const phases = run.procedure
     .steps(saved)
     .map((_, at): StepPhase => knownPhases[at] ?? { phase: 'waiting' });
-  // Where somebody else has stopped weave, after-start must wait for its start.
-  const drained = commandOf(step)?.weave ? [] : run.drained;
+  // Where somebody else has stopped weave, its start undoes the preparation.
+  const prepared = commandOf(step)?.weave ? [] : run.prepared;
   const [next, effects] = continueRun(
-    { ...run, phases, saved, drained, at: run.at + 1 },
+    { ...run, phases, saved, prepared, at: pastPreparations(run.procedure.steps(saved), run.at + 1) },
     context,
     run.phases[run.at],
   );

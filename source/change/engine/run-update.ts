@@ -1,6 +1,9 @@
+import type { Message } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
+import { entryParts } from '../../journal/parts.ts';
 import type { Step } from '../steps/step.ts';
-import type { Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
+import type { Detour, Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
 // A run is a change in progress: a list of steps, of which `run.at` is the current one. Its transitions are pure
 // functions, which are built from these parts.
@@ -13,6 +16,16 @@ export const withEffects = (run: Run, ...effects: readonly RunEffect[]): RunUpda
 
 /** Returns the effect that writes an entry to the journal. */
 export const journalEffect = (entry: RunJournalEntry): RunEffect => ({ kind: 'journal', entry });
+
+/** Returns the effect that logs what a person has accepted or decided at a step. */
+export const decisionEffect = ({ id }: Pick<Step, 'id'>, check: string, reason: Message): RunEffect =>
+  journalEffect({
+    kind: 'acknowledged',
+    step: id,
+    check,
+    reason: render(reason),
+    parts: entryParts({ reason }),
+  });
 
 /** Returns the run with its current step in this phase. */
 export const withPhase = (run: Run, phase: StepPhase): Run => ({
@@ -40,6 +53,15 @@ export const endAfter = ([run, effects]: RunUpdate, now: Millis, how: 'paused' |
   );
 };
 
-/** Whether the step's own command runs in this phase, and not a hook before it. */
+/** Whether the step's own command runs in this phase, and not that of a detour. */
 export const runsOwnCommand = (phase: StepPhase | undefined): boolean =>
-  phase?.phase === 'running' && !phase.hook;
+  phase?.phase === 'running' && !phase.detour;
+
+export function currentDetour({ phases, at }: Run): Detour | undefined {
+  const phase = phases[at];
+  return phase?.phase === 'running' ? phase.detour : undefined;
+}
+
+/** Returns the index of the first step from `at` on that has a turn of its own, which a preparation has not. */
+export const pastPreparations = (steps: readonly Step[], at: number): number =>
+  steps[at]?.prepares ? pastPreparations(steps, at + 1) : at;

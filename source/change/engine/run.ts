@@ -1,17 +1,15 @@
 import type { Message } from '../../base/text/message.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
-import type { HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
-import type { JointDrain } from '../hooks/joint-drain.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import type { DrainCommand, HostCommand, HostOutcome } from '../steps/action.ts';
-import type { Step } from '../steps/step.ts';
+import type { HostCommand, HostOutcome } from '../steps/action.ts';
+import type { JointOutage, Step } from '../steps/step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 
 // The types of the engine that carries out a change. The pure function `transition` takes a `Run` and a `RunEvent`, and
@@ -32,9 +30,7 @@ type Answer = {
   readonly confirmed: Confirmation;
 };
 
-export type DrainHook = Exclude<HookName, 'ready'>;
-
-/** A person's decision against a stop, which waits until these hosts are back in service. */
+/** A person's decision against a step, which waits until its preparation is taken back on these hosts. */
 export type Leaving = {
   readonly hosts: readonly HostAddress[];
   readonly event:
@@ -42,8 +38,24 @@ export type Leaving = {
     | { readonly kind: 'skip'; readonly reason: string };
 };
 
-/** A time in which hosts that were drained at once serve nobody. */
-export type JointOutage = JointDrain & { readonly since: Millis; readonly until?: Millis };
+/** Another step that runs while the run stays at its current one. See `detour.ts`. */
+export type Detour = {
+  readonly step: Step;
+  readonly hosts: readonly HostAddress[];
+  /** The hosts on which its command has ended, while it runs on others. */
+  readonly ended?: readonly HostAddress[];
+  readonly isInterrupted?: true;
+  readonly purpose:
+    | { readonly kind: 'prepare' }
+    /** It takes a preparation back, because a person has decided against the step. */
+    | { readonly kind: 'leave'; readonly leaving: Leaving }
+    /** The same, because the preparation has failed on other hosts. */
+    | { readonly kind: 'fail'; readonly outcomes: readonly HostOutcome[] }
+    /** A person has brought a later step forward. The current one was in this `phase`. */
+    | { readonly kind: 'early'; readonly phase: StepPhase };
+};
+
+export type DatedOutage = JointOutage & { readonly since: Millis; readonly until?: Millis };
 
 /** The state of one step. The usual order is waiting, checking, ready, running, verifying, done. */
 export type StepPhase =
@@ -53,7 +65,7 @@ export type StepPhase =
       readonly phase: 'checking';
       readonly since: Millis;
       readonly answer?: Answer;
-      /** Set after a drain was taken back: what to do once its hosts are read. */
+      /** Set after its preparation was taken back: what to do once its hosts are read. */
       readonly leaving?: Leaving;
     }
   /** A check blocks, is unknown, or warns and was not accepted. */
@@ -75,17 +87,8 @@ export type StepPhase =
       /** The number of this sending of the command. Outcomes and progress with another number are ignored. */
       readonly attempt: number;
       readonly progress?: Progress;
-      /** Set if it is not the step's own command that runs, but its drain, or the hook that takes that back. */
-      readonly hook?: {
-        readonly name: DrainHook;
-        readonly hosts: readonly HostAddress[];
-        /** The hosts on which it has ended, while it runs on others. */
-        readonly ended?: readonly HostAddress[];
-        readonly isInterrupted?: true;
-      };
-      readonly leaving?: Leaving;
-      /** Set while a person has a host put back that was held: the phase to return to. */
-      readonly returnTo?: StepPhase;
+      /** Set if it is not the step's own command that runs. */
+      readonly detour?: Detour;
     }
   /** The command may have run: the connection broke, or nobody could see the result. */
   | (CheckedPhase<'uncertain'> & { readonly why: Message })
@@ -125,7 +128,10 @@ export type LockState =
   | { readonly kind: 'suspended'; readonly why: string; readonly since?: Millis }
   | { readonly kind: 'lost'; readonly why: string };
 
-type SentDrain = DrainCommand & {
+/** A host that has got the command of a preparation. */
+type Prepared = {
+  readonly on: HostAddress;
+  readonly takeBack: Command<'changes'>;
   /** The id of the step whose confirmation has begun it. */
   readonly step: string;
   readonly isRepeated: boolean;
@@ -133,7 +139,7 @@ type SentDrain = DrainCommand & {
   readonly renewals: number;
   /** The boot in which it was sent. */
   readonly bootId?: string;
-  /** Set if it must run again before the stop. */
+  /** Set if it must run again before its step. */
   readonly isStale?: true;
 };
 
@@ -169,10 +175,10 @@ export type Run = {
   readonly lastNumber: number;
   /** The ids of the steps whose command may have run. */
   readonly sent: ReadonlySet<string>;
-  /** The drains that this session has sent, and that neither a stop nor after-start has followed. */
-  readonly drained: readonly SentDrain[];
+  /** The preparations that this session has sent, and that were neither used nor taken back. */
+  readonly prepared: readonly Prepared[];
   /** Those of this session. */
-  readonly jointOutages?: readonly JointOutage[];
+  readonly jointOutages?: readonly DatedOutage[];
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
   /**
@@ -237,18 +243,13 @@ export type RunEvent =
       readonly kind: 'outcome';
       readonly attempt: number;
       readonly outcome: StepOutcome;
+      /** The outcomes of which `outcome` is the sum. */
+      readonly ofHosts?: readonly HostOutcome[];
       readonly batch?: readonly BatchOutcome[];
     }
-  /** How a `hook` has ended on each host. `putBack` has the hosts that were put back because it failed on another. */
-  | {
-      readonly kind: 'hook-outcome';
-      readonly attempt: number;
-      readonly outcomes: readonly HostOutcome[];
-      readonly putBack: readonly HostOutcome[];
-    }
-  /** The drain of this host has ended, and those of others may go on. */
-  | { readonly kind: 'hook-ended'; readonly attempt: number; readonly host: HostAddress }
-  /** End the drains that keep all hosts out of service, and go on to the stop. */
+  /** A command that can be interrupted has ended on this host, and may go on elsewhere. */
+  | { readonly kind: 'host-ended'; readonly attempt: number; readonly host: HostAddress }
+  /** Interrupt the preparation that keeps all hosts out of service, and go on to its step. */
   | { readonly kind: 'stop-waiting' }
   /** Check again. After a failure the step starts anew, and is confirmed again. */
   | { readonly kind: 'retry' }
@@ -299,11 +300,15 @@ export type RunEffect =
       readonly batch?: readonly BatchCommand[];
       /** Set if the hosts get a job: the commands of later steps that it contains. */
       readonly jobCommands?: readonly BatchCommand[];
-      /** Set if the commands run a hook in place of the step's own. If one fails, the other hosts get `putBack`. */
-      readonly hook?: { readonly name: DrainHook; readonly putBack: readonly HostCommand[] };
+      /** Set if the run stays at another step. `recordedAs` is the step at which a resume would begin. */
+      readonly detour?: { readonly stage: Step['stage']; readonly recordedAs: string };
+      /** The input that ends the commands early: on an `interrupt`, or once one of them has failed. */
+      readonly interruptLine?: string;
+      /** Set if a host that can't get its command must keep no other waiting. */
+      readonly isEachAlone?: true;
       readonly confirmed?: Confirmation;
     }
-  /** Interrupt the drain that runs. Its outcome follows as usual. */
+  /** Interrupt the command that runs. Its outcome follows as usual. */
   | { readonly kind: 'interrupt' }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }
   /** Write the step and the saved state into the lock record, so that anybody can resume. */

@@ -3,12 +3,11 @@ import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
-import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
-import { startDrain } from './drain.ts';
-import { withRestOfJob } from './job.ts';
-import type { BatchCommand, PhaseOf, Run } from './run.ts';
-import { withOutagesOfStep } from './run-outages.ts';
-import { allSteps, journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { receivingHosts, type Step } from '../steps/step.ts';
+import { startPreparation } from './preparation.ts';
+import type { PhaseOf, Run } from './run.ts';
+import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { type Sending, sendStep } from './send.ts';
 import { maxContextAge, readHostsEffect } from './step-readings.ts';
 
 /** Logs the operator's `statement` that a manual step is done, and begins to verify it. */
@@ -26,49 +25,25 @@ const startVerifyingManualStep = (
 };
 
 /**
- * Starts the current step: sends its drain or else the command that was shown, or begins to verify manual work. `confirmed` is missing if
- * the confirmation of its group covers the step. The steps of `batch` start with it.
+ * Starts the current step: sends its preparation or else the command that was shown, or begins to verify manual work.
+ * `confirmed` is missing if the confirmation of its group covers the step. The steps of `batch` start with it.
  */
 export const executeStep = (
   run: Run,
   step: Step,
   now: Millis,
-  { command, alongside, shown }: PhaseOf<'ready'>,
-  { confirmed, batch = [] }: { readonly confirmed?: Confirmation; readonly batch?: readonly BatchCommand[] },
+  { command, alongside = [], shown }: PhaseOf<'ready'>,
+  { confirmed, batch }: Pick<Sending, 'confirmed' | 'batch'>,
 ): RunUpdate => {
   const { action } = step;
   if (action.kind === 'human') return startVerifyingManualStep(run, step, now, action.when, confirmed);
-  const draining = startDrain(run, step, now, shown, confirmed);
-  if (draining !== null) return draining;
   const [on] = receivingHosts(step, run.context);
-  if (command === null || on === undefined) return withEffects(run);
-  // Attempts and confirmation ids share one counter. An outcome counts only if it carries the current attempt.
-  const attempt = run.lastNumber + 1;
-  const saveBefore = commandOf(step)?.saveBefore;
-  const withOutages = withOutagesOfStep(run, step, now);
-  const saved = run.context && saveBefore ? { ...withOutages, ...saveBefore(run.context) } : withOutages;
-  const starting = new Set([step.id, ...batch.map((later) => later.step)]);
-  const running = { phase: 'running', since: now, attempt } as const;
-  const steps = allSteps(run);
-  const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
-  // `alongside` has this step's commands for further hosts, and `batch` those of later steps.
-  const saving = [{ on, command }, ...(alongside ?? [])].map((sent) => ({
-    ...sent,
-    command: (run.context && commandOf(step)?.saveOnHost?.(sent, run.context)) ?? sent.command,
-  }));
-  const next = { ...run, saved, phases, lastNumber: attempt };
-  const { commands, jobCommands } = withRestOfJob(next, saving);
-  const [first = { on, command }, ...others] = commands;
-  return withEffects(next, {
-    kind: 'run',
-    step: step.id,
-    attempt,
-    ...first,
-    ...(alongside && { alongside: others }),
-    ...(batch.length > 0 && { batch }),
-    ...(jobCommands && { jobCommands }),
-    confirmed,
-  });
+  const commands = command === null || on === undefined ? [] : [{ on, command }, ...alongside];
+  return (
+    startPreparation(run, step, now, shown, confirmed) ??
+    sendStep(run, step, commands, now, { confirmed, batch }) ??
+    withEffects(run)
+  );
 };
 
 /** Begins to verify a step whose command a job has run. Readings that are still fresh serve for that. */

@@ -1,7 +1,7 @@
 import { type Message, messageKey, replaceHost } from '../../base/text/message.ts';
 import { commandOf, optionalReason, type Step } from '../steps/step.ts';
 import type { Run } from './run.ts';
-import { allSteps } from './run-update.ts';
+import { allSteps, pastPreparations } from './run-update.ts';
 
 // A group is several steps that the operator confirms, or skips, at once.
 
@@ -24,7 +24,7 @@ export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
   // A peer that is not stopped needs no preparation, no reboot and no start.
   const isStopToCome = (one?: Step) =>
     one?.on === step.on && commandOf(one)?.weave === 'stops' && !run.sent.has(one.id);
-  if (isStopToCome(step) || isStopToCome(allSteps(run)[run.at + 1]))
+  if (isStopToCome(step) || isStopToCome(allSteps(run)[pastPreparations(allSteps(run), run.at + 1)]))
     return allSteps(run)
       .slice(run.at)
       .filter(({ on }) => on === step.on);

@@ -111,7 +111,7 @@ export const canReuseReadings = (run: Run, step: Step, context: CheckContext, si
   if (areTooOld || !areHostsReadSince(step, context, since)) return false;
   const hasAllReadings = hostsToRead(step).length > 0 && unreadGroupHosts(run, step).length === 0;
   // A step that restores DNS names and addresses after a restart always gets new readings.
-  if (!hasAllReadings || step.isRestore) return false;
+  if (!hasAllReadings || commandOf(step)?.varies) return false;
   if (isAlreadyDone(step, { ...context, saved: run.saved })) return true;
   const writesFile = commandOf(step)?.file?.diff !== undefined;
   return writesFile && !readsExtraFacts(step);

@@ -8,7 +8,7 @@ const notStarted: readonly StepPhase['phase'][] = ['waiting', 'checking', 'block
 /** Whether the run has sent no command and done no manual step, in this session or before. */
 export const hasChangedNothing = (run: Run): boolean =>
   run.sent.size === 0 &&
-  run.drained.length === 0 &&
+  run.prepared.length === 0 &&
   allSteps(run).every(({ action }, index) => {
     const phase = run.phases[index] ?? { phase: 'waiting' };
     const hadNothingToDo = phase.phase === 'done' && phase.already;
@@ -21,7 +21,7 @@ export const hasChangedNothing = (run: Run): boolean =>
  */
 export const isSafeToAbandon = (run: Run): boolean => {
   const step = currentStep(run);
-  if (run.drained.length > 0) return false;
+  if (run.prepared.length > 0) return false;
   if (step?.abandon?.safe === 'always') return true;
   if (step?.abandon?.safe !== 'before') return false;
   return !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running';

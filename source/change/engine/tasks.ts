@@ -155,7 +155,8 @@ const stepsWithWork = (run: Run): readonly Step[] => {
     const hasWork = isPending(state)
       ? !isHostAway(step) && willHaveWork(run, step, affectedHosts)
       : hadWork(run, step, state);
-    if (!hasWork) continue;
+    // A preparation is shown with the step that needs it.
+    if (!hasWork || step.prepares) continue;
     withWork.push(step);
     // A step that was sent ahead of its turn has nothing more to change on its host.
     if (isPending(state) && wasSentInBatch(run, step)) continue;

@@ -1,36 +1,35 @@
 import { hostsWithVerb } from '../../base/text/formatting.ts';
 import { joinMessages, msg } from '../../base/text/message.ts';
-import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type HostAddress, overrideWord } from '../../host/inventory.ts';
 import { PUT_BACK } from '../../journal/entry.ts';
-import { entryParts } from '../../journal/parts.ts';
-import { waiveApplications } from '../applications/wait.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { type AwaitedResult, acceptedText, needsNoAnswer } from '../checks/result.ts';
+import { waiveAwaited } from '../decisions.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
-import { watchEffects } from './after-start.ts';
 import { withLaterTurns, wordToType } from './confirmed-steps.ts';
-import { onHookOutcome, withPutBackFirst, withStaleDrains } from './drain.ts';
+import { applyDetourOutcome, withTakeBackFirst } from './detour.ts';
 import { evaluateStep } from './evaluate-step.ts';
 import { returnFromFallback } from './fallback.ts';
-import { heldHosts, onPutBackOutcome, putBackAnyway } from './held-hosts.ts';
-import { interruptDrains, onHookEnded, withJointOutageBegun, withJointOutageEnded } from './joint-outage.ts';
+import { bringForward, heldHosts } from './held-hosts.ts';
+import { interruptSlowHosts, onHostEnded, withJointOutageEnded } from './joint-outage.ts';
 import { onWorkDone } from './maintenance.ts';
 import { withObservedMisses } from './missed-restart.ts';
 import { stepCheckKey, waivableResults } from './preconditions.ts';
+import { withStalePreparations } from './preparation.ts';
 import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
-import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
+import type { EventOf, LockState, Run, RunEffect, RunEvent } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import {
   allSteps,
   currentStep,
+  decisionEffect,
   endAfter,
   endRun,
   journalEffect,
@@ -49,8 +48,9 @@ import {
   renewReadingsEffects,
 } from './step-readings.ts';
 import { canGiveUp } from './stop-rules.ts';
-import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
+import { applyOwnOutcome, recheckUncertain, verifyStep } from './verify.ts';
 import { isSameApplication, withObservations } from './waiting.ts';
+import { watchEffects } from './watched-hosts.ts';
 
 // The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,
 // with the current step. The check context holds the latest readings of the hosts.
@@ -142,10 +142,20 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   return executeStep({ ...run, confirmedGroup, typedWord }, step, now, phase, { confirmed });
 };
 
+/** Handles the end of the running command, and ends the run if the lock is lost. Outcomes of other attempts are ignored. */
+function onOutcome(run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate {
+  const phase = run.phases[run.at];
+  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return ignoreEvent(run);
+  const update = phase.detour
+    ? applyDetourOutcome(run, step, phase.detour, event.ofHosts ?? [], now)
+    : applyOwnOutcome(run, step, event, phase.since, now);
+  return update[0].lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
+}
+
 /** Writes `entry` to the journal, and evaluates the current step again. */
-const logAndRecheck = (run: Run, step: Step, entry: RunJournalEntry, now: Millis): RunUpdate => {
+const logAndRecheck = (run: Run, step: Step, entry: RunEffect, now: Millis): RunUpdate => {
   const [after, effects] = run.context === null ? withEffects(run) : onContext(run, step, run.context, now);
-  return withEffects(after, journalEffect(entry), ...effects);
+  return withEffects(after, entry, ...effects);
 };
 
 /** Accepts a warning of the current step. */
@@ -154,14 +164,12 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((result) => result.check === check && result.level === 'warn');
   if (warning === undefined || run.context === null) return ignoreEvent(run);
-  const reason = render(acceptedText(warning));
   // A warning about a file's content is also stored by that content, so that it is accepted for all hosts that get it.
   const { about: fileContent } = warning;
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
   const accepted = fileContent === undefined ? run.accepted : [...run.accepted, fileContent];
   const decided = { ...run, acknowledged, accepted };
-  const parts = entryParts({ reason: acceptedText(warning) });
-  return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason, parts }, now);
+  return logAndRecheck(decided, step, decisionEffect(step, check, acceptedText(warning)), now);
 };
 
 /** Overrides a failed check that isn't mandatory. The operator must give a reason and type the cluster's name. */
@@ -175,7 +183,12 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
     return ignoreEvent(run);
   if (reason === '' || event.typed !== overrideWord(run.context.view.cluster)) return ignoreEvent(run);
   const overridden = new Map(run.overridden).set(stepCheckKey(step, check), { ...found, reason });
-  return logAndRecheck({ ...run, overridden }, step, { kind: 'override', step: step.id, check, reason }, now);
+  return logAndRecheck(
+    { ...run, overridden },
+    step,
+    journalEffect({ kind: 'override', step: step.id, check, reason }),
+    now,
+  );
 };
 
 /** Skips an optional step, with the rest of its group where possible. The operator must give a reason. */
@@ -203,13 +216,7 @@ const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], n
     ? withPhase(decided, { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null })
     : decided;
   const reason = msg`${hostsWithVerb(hosts, 'does', 'do')} not answer. A person decided to go on without ${hosts.length === 1 ? 'it' : 'them'}.`;
-  const entry = journalEffect({
-    kind: 'acknowledged',
-    step: step.id,
-    check: `absent:${hosts.join(',')}`,
-    reason: render(reason),
-    parts: entryParts({ reason }),
-  });
+  const entry = decisionEffect(step, `absent:${hosts.join(',')}`, reason);
   // A step that any peer can take, such as the first prime, is now built for another host.
   const rebuilt = currentStep(run) ?? step;
   const [after, effects] =
@@ -229,7 +236,7 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
   if (results.length === 0 || before.lock.kind !== 'held') return ignoreEvent(before);
   const saved = {
     ...before.saved,
-    ...waiveApplications(
+    ...waiveAwaited(
       before.saved,
       results.map(({ awaited }) => awaited),
     ),
@@ -238,16 +245,10 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
   const them = results.length === 1 ? 'it' : 'them';
   const decision = held.length > 0 ? `put ${them} back anyway` : `go on without ${them}`;
   const reason = msg`${joinMessages(results.map(({ because }) => because))} A person decided to ${decision}.`;
-  const entry = {
-    kind: 'acknowledged',
-    step: step.id,
-    check: held.length > 0 ? PUT_BACK : 'applications-back',
-    reason: render(reason),
-    parts: entryParts({ reason }),
-  } as const;
+  const entry = decisionEffect(step, held.length > 0 ? PUT_BACK : 'applications-back', reason);
   const hasFailed = run.phases[run.at]?.phase === 'failed';
-  const begun = putBackAnyway(run, step, held, now) ?? (hasFailed && enterStep(run, now));
-  if (begun) return withEffects(begun[0], journalEffect(entry), ...begun[1]);
+  const begun = bringForward(run, held, now) ?? (hasFailed && enterStep(run, now));
+  if (begun) return withEffects(begun[0], entry, ...begun[1]);
   const rebuilt = currentStep(run) ?? step;
   const [after, effects] = logAndRecheck(run, rebuilt, entry, now);
   const isStillAtStep = after.ended === null && after.at === run.at;
@@ -273,11 +274,11 @@ const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate =
     lock: dated,
     confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null,
   };
-  const entry: RunJournalEntry = { kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' };
+  const entry = journalEffect({ kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' });
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
     return logAndRecheck(withNewLock, step, entry, now);
-  return endAfter(withEffects(withNewLock, journalEffect(entry)), now, 'lost-lock');
+  return endAfter(withEffects(withNewLock, entry), now, 'lost-lock');
 };
 
 const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
@@ -297,12 +298,10 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
       return onConfirmed(run, step, event, now);
     case 'outcome':
       return onOutcome(run, step, event, now);
-    case 'hook-outcome':
-      return onPutBackOutcome(run, step, event, now) ?? onHookOutcome(run, step, event, now);
-    case 'hook-ended':
-      return onHookEnded(run, event);
+    case 'host-ended':
+      return onHostEnded(run, event);
     case 'stop-waiting':
-      return interruptDrains(run, step, now);
+      return interruptSlowHosts(run, step, now);
     case 'acknowledged':
       return onAcknowledged(run, step, event.check, now);
     case 'overridden':
@@ -315,7 +314,7 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
       return onRetry(run, step, now);
     case 'pause':
       return run.phases[run.at]?.phase === 'running'
-        ? interruptDrains({ ...run, confirmedGroup: null, pausing: true }, step, now)
+        ? interruptSlowHosts({ ...run, confirmedGroup: null, pausing: true }, step, now)
         : endRun(run, now, 'paused');
     case 'go-on-without':
       return onGoOnWithout(run, step, event.hosts, now);
@@ -340,6 +339,6 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
  * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
  */
 export function transition(before: Run, event: RunEvent, now: Millis): RunUpdate {
-  const run = withStaleDrains(before, now);
-  return withPutBackFirst(run, event, withJointOutageBegun(applyEvent(run, event, now), now), now);
+  const run = withStalePreparations(before, now);
+  return withTakeBackFirst(run, event, applyEvent(run, event, now), now);
 }

@@ -18,15 +18,14 @@ import {
   stableTime,
   trafficOf,
 } from '../steps/step.ts';
-import { isOnlyRetryLeft, wasOnlyDrained, withMissedRestart } from './missed-restart.ts';
+import { isOnlyRetryLeft, withMissedRestart } from './missed-restart.ts';
 import { didNotRun, type StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
 import { withoutOutagesOfStep } from './run-outages.ts';
-import { checkWithEarlierReadings, enterStep, markStepVerified } from './run-steps.ts';
+import { checkWithEarlierReadings, markStepVerified } from './run-steps.ts';
 import {
   allSteps,
   currentStep,
-  endAfter,
   journalEffect,
   type RunUpdate,
   withEffects,
@@ -42,7 +41,7 @@ import {
   renewReadingsEffects,
 } from './step-readings.ts';
 
-// What happens to a step after its command was sent: `onOutcome` judges how the command ended, and then `verifyStep`
+// What happens to a step after its command was sent: `applyOutcome` judges how the command ended, and then `verifyStep`
 // watches the step's postconditions. If nobody knows whether the command worked, `recheckUncertain` watches them.
 // Each function returns the next state of the run, with effects for the caller to perform, such as reading hosts.
 // A `context` is the latest state of the hosts, against which checks run.
@@ -68,31 +67,25 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
   return errorOf(outcome) || `It refused with exit code ${outcome.code}.`;
 };
 
-/** A stop ends the drain of each host that it may have reached. One that leaves weave alone puts the host back by itself. */
-function withoutEndedDrains(run: Run, step: Step, outcome: StepOutcome): Run {
+/** A command for weave uses the preparation of each host that it may have reached. Where it fails, the host undoes that by itself. */
+function withoutUsedPreparations(run: Run, step: Step, outcome: StepOutcome): Run {
   if (commandOf(step)?.weave === undefined || didNotRun({ outcome })) return run;
   const missedBy = 'missedBy' in outcome ? outcome.missedBy : [];
-  return { ...run, drained: run.drained.filter(({ on }) => missedBy.includes(on)) };
+  return { ...run, prepared: run.prepared.filter(({ on }) => missedBy.includes(on)) };
 }
 
-/**
- * Handles the outcome of the running command, and ends the run if the lock is lost. Outcomes of other attempts are
- * ignored.
- */
-export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate => {
-  const phase = run.phases[run.at];
-  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
-  let update = applyOutcome(
-    withoutEndedDrains(run, step, event.outcome),
-    step,
-    event.outcome,
-    phase.since,
-    now,
+/** Handles the outcome of the step's own command, and of those that were sent with it. */
+export const applyOwnOutcome = (
+  run: Run,
+  step: Step,
+  { outcome, batch = [] }: EventOf<'outcome'>,
+  sentAt: Millis,
+  now: Millis,
+): RunUpdate =>
+  batch.reduce(
+    (update, later) => addBatchOutcome(update, later, sentAt, now),
+    applyOutcome(withoutUsedPreparations(run, step, outcome), step, outcome, sentAt, now),
   );
-  for (const later of event.batch ?? []) update = addBatchOutcome(update, later, phase.since, now);
-  const [next] = update;
-  return next.lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
-};
 
 /** Withdraws the confirmation that the operator gave for several steps at once, so that they are asked again. */
 const withoutConfirmation = (run: Run): Run => ({ ...run, confirmedGroup: null });
@@ -141,7 +134,7 @@ const failUnchanged = (
 };
 
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
-const applyOutcome = (
+export const applyOutcome = (
   before: Run,
   step: Step,
   outcome: StepOutcome,
@@ -322,8 +315,6 @@ export const recheckUncertain = (
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
   if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context))
     return checkWithEarlierReadings(run, step, phase.since);
-  if (run.lock.kind === 'held' && wasOnlyDrained(run, step, context))
-    return enterStep({ ...run, sent: new Set([...run.sent].filter((id) => id !== step.id)) }, context.now);
   const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];

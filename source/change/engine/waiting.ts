@@ -1,5 +1,3 @@
-import { noteLastAnswers } from '../applications/downtimes.ts';
-import { adoptHostLists } from '../applications/host-lists.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { type AwaitedApplication, type CheckRecord, isBlocking, partsOfResult } from '../checks/result.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -35,10 +33,10 @@ function withSaved(run: Run, more: SavedState): Run {
   return isNew ? { ...run, saved: { ...run.saved, ...more } } : run;
 }
 
-/** Returns the run with the lists that its hosts have kept for it, and with what its current step observes. */
+/** Returns the run with what its procedure and its current step observe. */
 export function withObservations(before: Run, context: CheckContext): Run {
   const current = { ...context, saved: before.saved };
-  const run = withSaved(before, { ...adoptHostLists(current, before.id), ...noteLastAnswers(current) });
+  const run = withSaved(before, before.procedure.observe?.(current) ?? {});
   const phase = run.phases[run.at];
   if (phase?.phase !== 'checking' && phase?.phase !== 'blocked' && phase?.phase !== 'ready') return run;
   return withSaved(run, currentStep(run)?.observe?.({ ...context, saved: run.saved }, phase.since) ?? {});

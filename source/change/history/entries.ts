@@ -16,7 +16,6 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { loggedJointOutagesOf } from '../engine/joint-outage.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
-import { currentOutages } from '../engine/run-outages.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
 import { currentTask, taskOfStep } from '../engine/tasks.ts';
@@ -28,6 +27,7 @@ import {
   runNames,
   withFullNames,
 } from '../engine/titles.ts';
+import { hookOfDetour } from '../hooks/describe.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
@@ -37,6 +37,7 @@ import { changedNotes, downtimeFields } from './deltas.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames, loggedOutages } from './log-reader.ts';
 import { describeNextSteps, describePausedDebts, leftOutSubjects } from './next-steps.ts';
+import { currentOutages } from './outages.ts';
 import { wholeUndo } from './outcome.ts';
 
 // Builds the entries of a change's log. An entry has each message twice: as text, and as structured data in `parts`.
@@ -209,17 +210,17 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
       return { ...stamp, ...withFinalTitle(withDetails(effect.entry, run), run, entryContext) };
     // A command is logged as an intent before it is sent. Its outcome gets an entry of its own.
     case 'run': {
-      const { step, attempt, on, command, confirmed, hook } = effect;
+      const { step, attempt, on, command, confirmed, detour } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
       const sentStep = allSteps(run).find(({ id }) => id === step);
-      const undo = sentStep && !hook ? stepUndo(sentStep, run.context) : undefined;
+      const undo = sentStep && !detour ? stepUndo(sentStep, run.context) : undefined;
       return {
         kind: 'intent',
         ...stamp,
         step,
         attempt,
         on,
-        hook: hook?.name,
+        hook: detour && hookOfDetour(detour.stage),
         says: command.says,
         command: commandLine(command, { sudo: host !== undefined && sudoModeFor(host) }),
         confirmed,

@@ -4,7 +4,6 @@ import { findMoves, type Move } from '../../cluster/members/moves.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
-import { currentOutages } from '../engine/run-outages.ts';
 import { needsNoResume } from '../engine/stop-rules.ts';
 import { formatArguments } from '../params.ts';
 import { isChangeKind, procedures } from '../procedures/index.ts';
@@ -17,6 +16,7 @@ import {
   type NextChange,
   removalOfDead,
 } from './next-change.ts';
+import { currentOutages } from './outages.ts';
 
 // Where a change leads on to if it has ended without some host, or was given up.
 

@@ -124,6 +124,9 @@ type StepResult = {
   readonly at: string;
 };
 
+/** A step begins with `arrived`, or after a resume with `uncertain`. */
+const beginsStep = (entry: JournalEntry) => entry.kind === 'arrived' || entry.kind === 'uncertain';
+
 /** Returns the results that these entries report, oldest first. */
 const stepResults = (entries: readonly JournalEntry[], reader: LogReader): readonly StepResult[] => {
   const results: StepResult[] = [];
@@ -132,7 +135,11 @@ const stepResults = (entries: readonly JournalEntry[], reader: LogReader): reado
     const decision = entries.findLast(({ kind }, at) => at < index && kind !== 'intent');
     if (entry.kind === 'intent' && decision?.kind === 'acknowledged' && decision.check === PUT_BACK) continue;
     const result = entryResult(entry, reader);
-    if (result && 'step' in entry) results.push({ ...result, entry, step: entry.step, at: entry.at });
+    if (!result || !('step' in entry)) continue;
+    // A drain tells how far the step has come for which it runs.
+    const served =
+      entry.kind === 'intent' && entry.hook ? entries.slice(0, index).findLast(beginsStep) : undefined;
+    results.push({ ...result, entry, step: (served ?? entry).step, at: entry.at });
   }
   return results;
 };
@@ -220,8 +227,7 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
   let currentStepId = '';
   for (const entry of log) {
     if (entry.kind === 'opened') by = `${entry.who}@${entry.host}`;
-    // A step begins with `arrived`, or after a resume with `uncertain`.
-    if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== currentStepId) {
+    if (beginsStep(entry) && entry.step !== currentStepId) {
       currentStepId = entry.step;
       // A step without a title shows its id, with `stop:ADDRESS` as `stop:NAME`.
       const title = entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : titleOf(entry);

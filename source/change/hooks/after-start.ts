@@ -3,7 +3,7 @@ import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HookRun } from '../../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { afterStartCommand, type Occasion } from '../../remote/hooks.ts';
+import { afterStartCommand, EXIT_UNLINKED, type Occasion } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
@@ -11,19 +11,12 @@ import { lockHeldOnAll } from '../checks/service/service.ts';
 import { type CommandAction, commandAction, parallelAction } from '../steps/action.ts';
 import { step, waitUpTo } from '../steps/builders.ts';
 import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
-import {
-  type ChangeScope,
-  finishesAlone,
-  isMaintenance,
-  startOf,
-  type Turn,
-  turnHosts,
-} from '../steps/turn.ts';
+import { type ChangeScope, finishesAlone, startOf, type Turn, turnHosts } from '../steps/turn.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { whyUnfit } from './checks.ts';
 import { savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
-import { describeFailure } from './failure.ts';
+import { afterStartFailure, describeFailure } from './failure.ts';
 import { needsLink, whyBusy, whyUnlinked, whyUntested } from './held-back.ts';
 import { canRun, findHook, hooksOn, occasionOf, plannedHosts } from './state.ts';
 
@@ -118,7 +111,7 @@ export function afterStartStep(
     why: `It puts the host back into service, and may take up to ${TIME_LIMIT}.`,
     on,
     undo: nothingToUndo('it only puts the host into service'),
-    isAfterStart: true,
+    stage: 'after-start',
     optional: (context) =>
       ids.some((id) => hasFailed(id, context) || !canRun(context, id, 'after-start'))
         ? 'the hook stays owed, and the host may stay out of service'
@@ -140,6 +133,9 @@ export function afterStartStep(
         : commandAction((context) => command(requireHost(hosts, on), context))),
       inJob: (id, context) => commandFor(id, context, awaitsUnits(id)),
       held,
+      failure: afterStartFailure,
+      isWatched: true,
+      leftWaiting: EXIT_UNLINKED,
       traffic,
       alsoConfirmed: (context) => ids.map((id) => findHook(context, id, 'after-start')?.digest),
     },
@@ -149,20 +145,16 @@ export function afterStartStep(
   });
 }
 
-/**
- * Returns that step for a turn, in the group of its start. After a maintenance it first tests the traffic with `peers`.
- * That is no step of its own, because earlier releases must know each step id.
- */
+/** Returns that step for a turn. With `traffic`, the host stays out of service until that test has passed. */
 export function afterStartOfTurn(
   turn: Turn,
   change: ChangeScope,
   awaitsUnits: (id: HostAddress) => boolean,
-  peers: readonly HostAddress[],
+  traffic: CommandAction['traffic'],
 ): Step | undefined {
   const start = startOf(turn);
   if (start === undefined) return undefined;
-  const { on, group, autoSkipReason } = start;
-  const traffic = on !== null && isMaintenance(turn) ? { hosts: peers, only: on } : undefined;
+  const { on, autoSkipReason } = start;
   const stepId = `hook-after-${start.id}`;
   const hook = afterStartStep(
     { stepId, on, occasion: occasionOf(turn, change), awaitsUnits, traffic },
@@ -170,5 +162,5 @@ export function afterStartOfTurn(
   );
   if (hook === undefined) return undefined;
   const undo = finishesAlone(turn) ? start.undo : hook.undo;
-  return { ...hook, group, undo, abandon: { rollsBack: start.abandon?.rollsBack }, autoSkipReason };
+  return { ...hook, undo, abandon: { rollsBack: start.abandon?.rollsBack }, autoSkipReason };
 }

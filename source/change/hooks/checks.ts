@@ -1,5 +1,6 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { hookLine, type Occasion } from '../../remote/hooks.ts';
@@ -40,8 +41,13 @@ function whyNoWayBack(context: CheckContext, id: HostAddress) {
 /** Checks that those of these hosts whose weave runs can still be drained, and put back. */
 export const canDrain = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'hook-before-stop', msg`The hook before-stop can run on ${listHosts(ids)}`, (context) =>
-    checkFactsOfEach(context, ids, (_, id) => {
+    checkFactsOfEach(context, ids, ({ running }, id) => {
       if (!mayRunWeave(context, id)) return null;
+      // A drain outlives the console or the connection that has sent it, and the host would refuse a second one.
+      if (knownValue(running) && !context.isRetry)
+        return inconclusive(
+          msg`A command of this change still runs on ${hostRef(id)}, probably its hook before-stop. Wait until it has ended.`,
+        );
       const issue = whyUnfit(context, id, 'before-stop') ?? whyNoWayBack(context, id);
       return issue && { ...issue, awaited: awaitedHook(id, 'before-stop', true) };
     }),

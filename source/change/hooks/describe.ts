@@ -6,6 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { HOOK_TIME } from '../../remote/hooks.ts';
 import { quote } from '../../remote/quote.ts';
 import type { CheckContext } from '../checks/check.ts';
+import type { Stage } from '../steps/step.ts';
 import { hostsOfTurns, startOf, type Turn } from '../steps/turn.ts';
 import { canRun, mayRunWeave, plannedHosts } from './state.ts';
 
@@ -84,3 +85,6 @@ export function listPlannedHooks(turns: readonly Turn[], context: CheckContext):
   );
   return lists.length === 0 ? null : joinMessages(lists, '; ');
 }
+
+/** Returns the hook that a step runs when it is sent out of its turn. */
+export const hookOfDetour = (stage: Stage | undefined) => (stage === 'drain' ? 'before-stop' : 'after-start');

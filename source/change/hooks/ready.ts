@@ -5,7 +5,8 @@ import { type CheckContext, passesIf } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { savedOutages } from '../outages/outages.ts';
 import { alsoChecking } from '../steps/builders.ts';
-import { commandOf, type Step } from '../steps/step.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
+import type { Step } from '../steps/step.ts';
 import { type ChangeScope, type Turn, turnHosts } from '../steps/turn.ts';
 import { hostsAreReady } from './checks.ts';
 import { activeHosts, mayRunWeave, occasionOf } from './state.ts';
@@ -23,22 +24,17 @@ function isUnderWay(context: CheckContext, turn: Turn): boolean {
   return isHalfRestarted || isRetryOfStart || turnHosts(turn).every(isDown);
 }
 
-/** Makes the stop of a turn, or a step that leads up to it, wait for the hook `ready`. The stop's question names it. */
-export function withReadyHookBefore(step: Step, turn: Turn, change: ChangeScope): Step {
-  const [ids, action] = [hostsWithReady(change), commandOf(step)];
-  if (ids.length === 0 || action === undefined) return step;
+/** Holds the stop of a turn, or a step that leads up to it, until the hook `ready` passes. One question `announces` that. */
+export function readyGuard(turn: Turn, change: ChangeScope, announces: boolean): Safeguard | undefined {
+  const ids = hostsWithReady(change);
+  if (ids.length === 0) return undefined;
   const check = passesIf(
     (context) => isUnderWay(context, turn),
     hostsAreReady(ids, occasionOf(turn, change)),
     'The hook ready holds up no host that is out of service already',
   );
-  const isAnnounced = step.id === (turn.disable ?? turn.stop)?.id;
-  const proviso = msg`The hook ready must pass first on ${listHosts(ids)}.`;
-  return {
-    ...alsoChecking(step, [check]),
-    ...(isAnnounced && { action: { ...action, proviso } }),
-    rechecksAfterAnswer: true,
-  };
+  const proviso = announces ? msg`The hook ready must pass first on ${listHosts(ids)}.` : undefined;
+  return { preconditions: [check], proviso, rechecksAfterAnswer: true };
 }
 
 /** Makes the step that proves a turn wait for the hook `ready`. */

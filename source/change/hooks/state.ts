@@ -1,7 +1,7 @@
 import { knownValue } from '../../host/facts/known.ts';
 import { HOOK_NAMES, type Hook, type HookFacts, type HookName } from '../../host/hooks.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Occasion } from '../../remote/hooks.ts';
+import type { ConfirmedHooks, Occasion } from '../../remote/hooks.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import type { AwaitedApplication } from '../checks/result.ts';
@@ -83,3 +83,16 @@ export const occasionOf = (turn: Turn, { kind, id }: ChangeScope): Occasion => (
   id,
   turn: turnHosts(turn),
 });
+
+/** Returns the hosts of a turn on which a hook is to run. */
+export const hostsWithHook = (name: HookName, turn: Turn, { saved }: ChangeScope): readonly HostAddress[] =>
+  activeHosts(saved, name).filter((id) => turnHosts(turn).includes(id));
+
+export function confirmedHooks(context: CheckContext, id: HostAddress): ConfirmedHooks {
+  const digestOf = (name: HookName) =>
+    activeHosts(context.saved, name).includes(id) ? findHook(context, id, name)?.digest : undefined;
+  return {
+    beforeStop: mayRunWeave(context, id) ? digestOf('before-stop') : undefined,
+    afterStart: digestOf('after-start'),
+  };
+}

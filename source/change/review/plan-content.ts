@@ -12,16 +12,24 @@ import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
-import { shownPath } from '../describe/effects.ts';
+import { shownPath, withPreparations } from '../describe/effects.ts';
 import { expectedLines } from '../describe/expected.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
-import { jointDrainIn, outagesOf } from '../engine/expected-outages.ts';
+import { jointOutageIn, outagesOf } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, taskNumber } from '../engine/tasks.ts';
 import { fullTitle, hostName, runNames } from '../engine/titles.ts';
 import { hooksOn } from '../hooks/state.ts';
 import type { Procedure } from '../procedure.ts';
-import { hostAddresses, type Step, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
+import {
+  commandOf,
+  hostAddresses,
+  type Step,
+  stepCommands,
+  stepDiff,
+  stepHosts,
+  stepUndo,
+} from '../steps/step.ts';
 import type { PlanContent } from './plan-schema.ts';
 
 // Turns a planned change into the data of a plan file (see `plan-schema.ts`), which a person can review before `apply`
@@ -90,7 +98,7 @@ function stepContent(
     diff: [...(stepDiff(step, context)?.lines ?? [])],
     irreversible: stepUndo(step, context).kind === 'impossible',
     // What a restart loses depends on the containers of the moment, so the step that restores it is not compared.
-    ...(step.isRestore && { varies: true }),
+    ...(commandOf(step)?.varies && { varies: true }),
   };
 }
 
@@ -160,11 +168,11 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
     warnings: [...new Set(warnings.map(({ because }) => portableText(run, because)))],
     steps: tasks.flatMap((task) => {
       const number = taskNumber(tasks, task) ?? null;
-      return task.steps.map((step) => stepContent(run, context, step, number));
+      return withPreparations(run, task.steps).map((step) => stepContent(run, context, step, number));
     }),
     outages: tasks.flatMap((task) => {
       const step = taskNumber(tasks, task) ?? null;
-      const joint = jointDrainIn(run, task.steps);
+      const joint = jointOutageIn(run, task.steps);
       const drain = joint && { drain: { hosts: [...joint.hosts], atMost: joint.atMost / 1000 } };
       return outagesOf(run, task.steps).map(({ hosts, lasts }) => ({
         step,

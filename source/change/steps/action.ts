@@ -1,4 +1,5 @@
 import type { Message } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
 import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -17,29 +18,15 @@ export type HostCommand = { readonly on: HostAddress; readonly command: Command<
 /** How a command ended on one host. */
 export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
 
-/** The command that drains a host, and the one that takes that back. */
-export type DrainCommand = HostCommand & { readonly putBack: Command<'changes'> };
-
-/** A host that stays out of service because of `result`, with the command that puts it back anyway. */
+/** A host that a later step would serve if it weren't for `result`, with the command that does so anyway. */
 export type HeldHost = HostCommand & { readonly result: AwaitedResult };
 
-/** Why the hooks of a drain, or of its end, have not passed. */
-export type HookFailure = {
+/** Why a command has not had its result, as its output tells. */
+export type Failure = {
   readonly why: Message;
-  /** Whether a host may be out of service. */
-  readonly leavesDebt: boolean;
+  readonly changed: 'no' | 'maybe';
   /** What a person may decide to go on without. */
-  readonly waivable: readonly AwaitedApplication[];
-};
-
-/** What must pass on all hosts of a step before its command is sent to any. See `engine/drain.ts`. */
-export type Drain = {
-  readonly commands: (context: CheckContext) => readonly DrainCommand[];
-  /** Whether a host shows that it is drained, and waits for its stop. */
-  readonly holds: (context: CheckContext, host: HostAddress) => boolean;
-  /** Returns what the output of these commands says of failed hooks; null if nothing. */
-  readonly failure: (outcomes: readonly HostOutcome[]) => HookFailure | null;
-  readonly saveBefore?: (context: CheckContext) => SavedState;
+  readonly waivable?: readonly AwaitedApplication[];
 };
 
 /** The file that a command changes, which a person sees in place of the command. */
@@ -77,9 +64,21 @@ export type CommandAction = {
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
-  readonly drain?: Drain;
-  /** Set for after-start: returns the hosts that can't serve yet. See `engine/held-hosts.ts`. */
+  /** Returns the hosts that wait for this step, and that a person may send its command to early. See `engine/held-hosts.ts`. */
   readonly held?: (context: CheckContext) => readonly HeldHost[];
+  /** Says why the command has failed in a detour, where no postcondition judges it. Null if the run may go on. */
+  readonly failure?: (outcomes: readonly HostOutcome[]) => Failure | null;
+  /** Set if a `line` on its input ends the command early. `decision` is what the log says of a person who sends it. */
+  readonly interrupt?: {
+    readonly line: string;
+    readonly decision: (hosts: readonly HostAddress[], after: Millis) => { check: string; reason: Message };
+  };
+  /** Set if the command may wait for long, so that its hosts are read while it runs. */
+  readonly isWatched?: true;
+  /** Set if the commands depend on the last moment. The confirmation and the review of the step before cover them. */
+  readonly varies?: true;
+  /** The exit code by which a job leaves the step to the console, whose checks can wait without a limit. */
+  readonly leftWaiting?: number;
   /** The test that the step's preconditions judge. */
   readonly traffic?: StepTraffic;
   /** Returns what must stay the same besides the command for a confirmation to hold, as data that JSON can hold. */
@@ -202,7 +201,7 @@ export const parallelAction = (
 export function withShownCommands(
   action: CommandAction,
   on: HostAddress | null,
-  show: (sent: HostCommand, context: CheckContext) => Pick<Command, 'says' | 'does' | 'brief'>,
+  show: (sent: HostCommand, context: CheckContext) => Pick<Command, 'does'>,
 ): CommandAction {
   const shown = (sent: HostCommand, context: CheckContext) => ({ ...sent.command, ...show(sent, context) });
   const { parallel } = action;

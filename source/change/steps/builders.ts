@@ -1,9 +1,8 @@
 import { hostRef, type Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Check, CheckContext, HostRead } from '../checks/check.ts';
-import type { CommandAction } from './action.ts';
-import { commandOf, FINAL_CHECK_ID, PRE_CHECK_ID, type Step, type StepFields, type Wait } from './step.ts';
+import type { Check, HostRead } from '../checks/check.ts';
+import { FINAL_CHECK_ID, PRE_CHECK_ID, type Step, type StepFields, type Wait } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // Builds steps, with the defaults that most of them share.
@@ -24,28 +23,6 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
   ...step,
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
-
-const withMoreSaved = <Sent extends Pick<CommandAction, 'saveBefore'>>(
-  sent: Sent,
-  more: NonNullable<Step['saveState']>,
-): Sent => ({
-  ...sent,
-  saveBefore: (context: CheckContext) => ({ ...sent.saveBefore?.(context), ...more(context) }),
-});
-
-/** Returns the step with `more` added to what it saves just before its command is sent. */
-export function alsoSavingBefore(step: Step, more: NonNullable<Step['saveState']>): Step {
-  const action = commandOf(step);
-  return action ? { ...step, action: withMoreSaved(action, more) } : step;
-}
-
-/** The same for its drain. Throws a RangeError if that is not attached yet, since nothing would be saved. */
-export function alsoSavingBeforeDrain(step: Step, more: NonNullable<Step['saveState']>): Step {
-  const action = commandOf(step);
-  if (action?.drain === undefined)
-    throw new RangeError(`The step ${step.id} has no drain yet. Call withDrain first.`);
-  return { ...step, action: { ...action, drain: withMoreSaved(action.drain, more) } };
-}
 
 /** Returns the step with more preconditions. */
 export const alsoChecking = (step: Step, more: readonly Check[]): Step => ({

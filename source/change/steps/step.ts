@@ -46,6 +46,30 @@ export type Expected = { readonly hosts: readonly HostAddress[]; readonly answer
 /** The steps that a host runs as one job. `steps` has their ids: first is the stop of weave, or its start. */
 export type Job = { readonly change: string; readonly steps: readonly string[]; readonly start: string };
 
+export type Stage = 'drain' | 'put-back' | 'restore' | 'after-start';
+
+/** Hosts that serve nobody at the same time. */
+export type JointOutage = {
+  readonly hosts: readonly HostAddress[];
+  /** Whether no other host is left that could serve. */
+  readonly isWholeSite: boolean;
+  /** How long they can be out of service if no check or step fails: the sum of all time limits. */
+  readonly atMost: Millis;
+  /** Whether a host shows that it serves again. */
+  readonly isOver: (context: CheckContext, host: HostAddress) => boolean;
+};
+
+/** What makes a step the preparation of others, whose questions and checks cover it. See `engine/preparation.ts`. */
+export type Preparation = {
+  /** The ids of the steps that need its result. */
+  readonly steps: readonly string[];
+  readonly holds: (context: CheckContext, host: HostAddress) => boolean;
+  /** Undoes it, if those steps are not to follow. */
+  readonly takeBack: Step;
+  /** Returns the outage that begins with it already, if there is one. */
+  readonly outage: (context: CheckContext) => JointOutage | null;
+};
+
 /**
  * One step of a procedure, as data. The engine checks its preconditions, has the operator confirm it, performs its
  * action, and waits for its postconditions.
@@ -119,13 +143,10 @@ export type Step = {
   readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => Message | null;
-  /**
-   * Set if the step restores the units, DNS names and exposed addresses that a restart has lost. Its commands are not
-   * known in advance, so the confirmation and the review of that restart cover it.
-   */
-  readonly isRestore?: true;
-  /** Set if the step runs the hook after-start. Like a restore, it has work only once weave was stopped or started. */
-  readonly isAfterStart?: true;
+  /** The part of a turn that the step is, if no procedure has declared it. The engine doesn't look at this. */
+  readonly stage?: Stage;
+  /** Set if the step's result must hold until later steps have begun. */
+  readonly prepares?: Preparation;
   /** Whether an earlier confirmation covers its first attempt, even one that another console has got. */
   readonly confirmedEarlier?: (context: CheckContext) => boolean;
   /** The job that the step is a part of. */
@@ -173,7 +194,12 @@ export function startsWeave(step: Step): boolean {
 }
 
 /** Whether the step completes a start of weave, and so can be a part of its job. */
-export const completesStart = (step?: Step): boolean => Boolean(step?.isRestore || step?.isAfterStart);
+export const completesStart = (step?: Step): boolean =>
+  step?.stage === 'restore' || step?.stage === 'after-start';
+
+/** Returns the one of `steps` whose result must hold when `step` begins. */
+export const preparationOf = (steps: readonly Step[], step: Step | undefined): Step | undefined =>
+  step && steps.find(({ prepares }) => prepares?.steps.includes(step.id));
 
 /** Returns the diff of the file that a step writes, if there is one and it can be computed. */
 export const stepDiff = (step: Step, context: CheckContext) => commandOf(step)?.file?.diff?.(context);

@@ -1,8 +1,9 @@
-import { withReplicaGuard } from '../applications/watch.ts';
-import { withReadyHookBefore } from '../hooks/ready.ts';
+import { replicaGuard } from '../applications/watch.ts';
+import { drainGuard } from '../hooks/before-stop.ts';
+import { readyGuard } from '../hooks/ready.ts';
 import { hostsToDrain } from '../hooks/state.ts';
 import { changeState } from '../saved-state.ts';
-import type { Step } from '../steps/step.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
 import { type Turn, takesPeerOut } from '../steps/turn.ts';
 import type { Scope } from './scope.ts';
 
@@ -14,16 +15,22 @@ function waitsForReady(turn: Turn, { saved, beside }: Scope): boolean {
   return takesPeerOut(turn) && !changeState.read(saved).rollingBack && !followsOtherStop;
 }
 
-/** Guards the stop of a turn, or the step that disables its unit. That one takes nothing away unless it drains the host. */
-export function withGuard(step: Step, turn: Turn, scope: Scope): Step {
-  if (!takesPeerOut(turn)) return step;
-  const takesAway = step.id === turn.stop?.id || hostsToDrain(turn, scope.saved).length > 0;
-  const watched = takesAway ? withReplicaGuard(step, scope.site) : step;
-  return waitsForReady(turn, scope) ? withReadyHookBefore(watched, turn, scope) : watched;
+/** Guards the stop of a turn, or the step that disables its unit. That one takes nothing away unless it needs the drain. */
+export function guardOf(
+  at: 'disable' | 'stop',
+  turn: Turn,
+  scope: Scope,
+): readonly (Safeguard | undefined)[] {
+  if (!takesPeerOut(turn)) return [];
+  const takesAway = at === 'stop' || hostsToDrain(turn, scope.saved).length > 0;
+  const isFirst = at === 'disable' || !turn.disable;
+  return [
+    drainGuard(turn, scope),
+    takesAway ? replicaGuard(turn, scope.site) : undefined,
+    waitsForReady(turn, scope) ? readyGuard(turn, scope, isFirst) : undefined,
+  ];
 }
 
-/** Makes the first edit wait for `ready`, too, so that no file is left ahead of the running weave. */
-export const editsWithGuard = (turn: Turn, scope: Scope): readonly Step[] =>
-  (turn.edits ?? []).map((edit, index) =>
-    index === 0 && waitsForReady(turn, scope) ? withReadyHookBefore(edit, turn, scope) : edit,
-  );
+/** The first edit waits for `ready`, too, so that no file is left ahead of the running weave. */
+export const guardOfEdits = (turn: Turn, scope: Scope): Safeguard | undefined =>
+  waitsForReady(turn, scope) ? readyGuard(turn, scope, false) : undefined;

@@ -9,9 +9,10 @@ import {
 } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { withReadyHookAfter } from '../hooks/ready.ts';
+import type { StepTraffic } from '../steps/action.ts';
 import { checkStep } from '../steps/builders.ts';
 import { commandOf, type Step } from '../steps/step.ts';
-import { isRestart, type Turn } from '../steps/turn.ts';
+import { isMaintenance, isRestart, type Turn } from '../steps/turn.ts';
 import type { Scope, TrafficScope } from './scope.ts';
 
 // Proves that the network works at least as well after a turn as it did before the change.
@@ -55,7 +56,7 @@ const trafficTestStep = (
   laterSteps: readonly Step[],
   { after, joining }: TrafficScope,
 ): Step => {
-  const [next] = laterSteps;
+  const next = laterSteps.find(({ prepares }) => !prepares);
   const forNewPeer = joining.includes(id)
     ? {
         // A new peer has no containers to wait for, so a test that began during its start is good enough.
@@ -75,6 +76,10 @@ const trafficTestStep = (
     abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
   });
 };
+
+/** Returns the test that a host must pass after a maintenance, before it is put back into service. */
+export const trafficBeforeReturn = (turn: Turn, { traffic }: Scope): StepTraffic | undefined =>
+  turn.start?.on && isMaintenance(turn) ? { hosts: traffic.after, only: turn.start.on } : undefined;
 
 /** Returns the step that ends a turn: traffic, applications and `ready`. Hosts that start together have the final check. */
 export function proofOf(turn: Turn, scope: Scope, later: readonly Step[]): Step | undefined {

@@ -3,7 +3,7 @@ import { isContainerRunning } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { imagesOfSetup } from '../../host/startup/pull-obstacles.ts';
 import { EXIT_HOST_UNCHANGED, pullImages } from '../../remote/upgrade.ts';
-import { type Check, type CheckContext, readsOn } from '../checks/check.ts';
+import { type CheckContext, readsOn } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { hostsReachable } from '../checks/hosts.ts';
 import { startFetches } from '../checks/service/images.ts';
@@ -11,6 +11,7 @@ import { lockHeldOn } from '../checks/service/service.ts';
 import { defineState, listField } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { alsoSaving, perPeerFields, step } from '../steps/builders.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
 import { requireHost, type Step } from '../steps/step.ts';
 import {
   type ChangeScope,
@@ -44,9 +45,11 @@ export const withPullPlan = (preCheck: Step, { turns }: ChangeScope): Step =>
 const pullingHosts = (turn: Turn, { saved }: ChangeScope): readonly HostAddress[] =>
   risksPull(turn) ? turnHosts(turn).filter((id) => pullState.read(saved).hosts?.includes(id)) : [];
 
-/** Returns the stop's check that no unit has got a pull or download since the pre-check. */
-export const untriedFetchChecks = (turn: Turn, change: ChangeScope): readonly Check[] =>
-  risksPull(turn) ? [startFetches(pullingHosts(turn, change).length > 0)(turnHosts(turn))] : [];
+/** Checks at the stop that no unit has got a pull or download since the pre-check. */
+export const noUntriedFetch = (turn: Turn, change: ChangeScope): Safeguard | undefined =>
+  risksPull(turn)
+    ? { preconditions: [startFetches(pullingHosts(turn, change).length > 0)(turnHosts(turn))] }
+    : undefined;
 
 /** Returns the steps that try the pulls of a turn. That of a single peer is confirmed with the step after it. */
 export function pullTrialSteps(turn: Turn, change: ChangeScope): readonly Step[] {

@@ -2,9 +2,15 @@ import type { HostConfig } from '../../host/inventory.ts';
 import { type Check, mandatory } from '../checks/check.ts';
 import { sshAvoidsWeave } from '../checks/network/ssh-path.ts';
 import { warn } from '../checks/result.ts';
-import { alsoChecking } from '../steps/builders.ts';
-import { commandOf, type Step, stepHosts } from '../steps/step.ts';
-import { type ChangeScope, finishesAlone, hostsOfTurns, startOf, type Turn } from '../steps/turn.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
+import {
+  type ChangeScope,
+  finishesAlone,
+  hostsOfTurns,
+  startOf,
+  type Turn,
+  turnHosts,
+} from '../steps/turn.ts';
 
 // Keeps a change from cutting its own SSH connections.
 
@@ -26,9 +32,9 @@ export function sshPathChecks({ turns, hosts }: ChangeScope): readonly Check[] {
   return stopping.length === 0 ? [] : [checkFor(stopping, hosts)];
 }
 
-/** Makes a step that takes weave down look at its own host again, because whoever resumes may come in another way. */
-export function withSshPathCheck(step: Step, turn: Turn, { hosts }: ChangeScope): Step {
-  if (commandOf(step)?.weave === undefined || comesBackAlone(turn)) return step;
-  const own = hosts.filter(({ address }) => stepHosts(step).includes(address));
-  return alsoChecking(step, [checkFor([turn], own)]);
+/** Where a turn takes weave down, it looks at its own hosts again, because whoever resumes may come in another way. */
+export function sshPathGuard(turn: Turn, { hosts }: ChangeScope): Safeguard | undefined {
+  if (comesBackAlone(turn)) return undefined;
+  const own = hosts.filter(({ address }) => turnHosts(turn).includes(address));
+  return { preconditions: [checkFor([turn], own)] };
 }

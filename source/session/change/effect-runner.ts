@@ -90,7 +90,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   let run = firstRun;
   let published: ChangeState;
   let lockExit: ChangeState['lockExit'];
-  /** Interrupts the drain that was sent last. */
+  /** Interrupts the command that was sent last. */
   let interruption = Promise.withResolvers<void>();
   const currentRun = () => run;
   const emitter = createEmitter();
@@ -126,15 +126,15 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
       clock,
       onProgress,
       interruption: interruption.promise,
-      onDrainEnded: (host) => dispatch({ kind: 'hook-ended', attempt: effect.attempt, host }),
+      onHostEnded: (host) => dispatch({ kind: 'host-ended', attempt: effect.attempt, host }),
     });
     if (step && !leavesTrafficAlone(step)) inspector.invalidateTraffic();
     dispatch(outcome);
     // The engine takes a step out of `run.sent` if the outcome proves that its command never ran. The lock records
     // still say that it may have, so correct them for whoever resumes.
-    const neverRan = !run.sent.has(effect.step);
+    const { id } = step ?? { id: effect.step };
     const isIdle = run.ended === null && run.phases[run.at]?.phase !== 'running';
-    if (isIdle && neverRan) announcer.announceLater(effect.step, 'earlier');
+    if (isIdle && !run.sent.has(id)) announcer.announceLater(id, 'earlier');
   };
 
   const close = async (effect: EffectOf<'close'>): Promise<void> => {

@@ -1,8 +1,8 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
 import { lookUpHost } from '../../change/checks/host-lookup.ts';
-import { watchedHosts } from '../../change/engine/after-start.ts';
 import type { EffectOf, Run } from '../../change/engine/run.ts';
+import { watchedHosts } from '../../change/engine/watched-hosts.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostReading } from '../../host/host-state.ts';

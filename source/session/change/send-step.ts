@@ -1,10 +1,9 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import { mergeOutcomes, outputWithHost } from '../../change/engine/parallel-outcome.ts';
-import type { EffectOf, EventOf, RunEvent } from '../../change/engine/run.ts';
+import type { EffectOf, EventOf } from '../../change/engine/run.ts';
 import type { HostCommand } from '../../change/steps/action.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Progress, succeeded } from '../../remote/command.ts';
-import { INTERRUPT_LINE } from '../../remote/hooks.ts';
 import { outcomeInJob } from '../../remote/job.ts';
 import type { ChangeLog } from './change-log.ts';
 import { type HostAccess, noneSent, type SendParts, sendCommands } from './send-commands.ts';
@@ -17,9 +16,9 @@ type SendStepParts = {
   readonly announcer: StepAnnouncer;
   readonly clock: Clock;
   readonly onProgress: (progress: Progress) => void;
-  /** Resolves if a person stops waiting for a drain. */
+  /** Resolves if a person stops waiting for the commands. */
   readonly interruption: Promise<void>;
-  readonly onDrainEnded: (host: HostAddress) => void;
+  readonly onHostEnded: (host: HostAddress) => void;
 };
 
 type Controls = Pick<SendParts, 'laterInput' | 'onEnded'>;
@@ -37,11 +36,28 @@ const throttleProgress = ({ clock, onProgress }: SendStepParts) => {
   };
 };
 
+/** A command that fails on one host ends the others, too: its step can't succeed any more, and their hosts would only wait. */
+function controlsOf(
+  { interruptLine, alongside }: EffectOf<'run'>,
+  { interruption, onHostEnded }: SendStepParts,
+): Controls {
+  if (interruptLine === undefined) return {};
+  const failure = Promise.withResolvers<void>();
+  return {
+    laterInput: Promise.race([interruption, failure.promise]).then(() => interruptLine),
+    onEnded: ({ on, outcome }) => {
+      if (alongside === undefined) return;
+      onHostEnded(on);
+      if (!succeeded(outcome)) failure.resolve();
+    },
+  };
+}
+
 /**
  * Writes the step to the lock records, and sends all commands of the effect. The outcomes are in this order: the step's
  * main command, its further commands (`alongside`), then one for each later step that is sent with it (`batch`).
  */
-const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts, controls?: Controls) => {
+const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) => {
   const { access, log, announcer } = parts;
   const { alongside = [], batch = [], jobCommands = [] } = effect;
   // A person's confirmation is logged only once, with the first command.
@@ -49,59 +65,22 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts, co
   const commands = [effect, ...[...alongside, ...batch].map(asEffect)];
   if (access === null) return noneSent(commands, 'this is only a plan.');
   const intents = [...commands, ...jobCommands.map(asEffect)].map(log.entryFor);
-  return sendCommands(commands, {
-    ...access,
-    ...controls,
-    // 'this' tells a console that resumes the change that this step's commands may have reached a host.
-    isAnnounced: await announcer.announce(effect.step, 'this'),
-    logIntents: () => log.append(intents),
-    onProgress: throttleProgress(parts),
-  });
+  // 'this' tells a console that resumes the change that this step's commands may have reached a host.
+  const isAnnounced = await announcer.announce(effect.detour?.recordedAs ?? effect.step, 'this');
+  const send = (together: typeof commands, entries: typeof intents) =>
+    sendCommands(together, {
+      ...access,
+      ...controlsOf(effect, parts),
+      isAnnounced,
+      logIntents: () => log.append(entries),
+      onProgress: throttleProgress(parts),
+    });
+  if (!effect.isEachAlone) return send(commands, intents);
+  return (await Promise.all(commands.map((one, at) => send([one], intents.slice(at, at + 1))))).flat();
 };
 
-/** Sends the commands that run a hook, and logs all their output. */
-async function sendAndLogHook(effect: EffectOf<'run'>, parts: SendStepParts, controls?: Controls) {
-  const outcomes = await announceAndSend(effect, parts, controls);
-  const output = { stdout: outcomes.map(outputWithHost).join(''), stderr: '' };
-  parts.log.writeOutcome(effect.step, effect.attempt, { ...mergeOutcomes(outcomes), ...output });
-  return outcomes;
-}
-
-/** A drain that fails on one host ends the others, too: no stop can follow, and meanwhile all would stay out of service. */
-function drainControls(
-  { alongside = [] }: EffectOf<'run'>,
-  { interruption, onDrainEnded }: SendStepParts,
-): Controls {
-  const failure = Promise.withResolvers<void>();
-  return {
-    laterInput: Promise.race([interruption, failure.promise]).then(() => INTERRUPT_LINE),
-    onEnded: ({ on, outcome }) => {
-      if (alongside.length === 0) return;
-      onDrainEnded(on);
-      if (!succeeded(outcome)) failure.resolve();
-    },
-  };
-}
-
-/** Runs a hook on all its hosts. If it fails on one, the others are put back: each alone, so that a lost one keeps none waiting. */
-async function sendHook(effect: EffectOf<'run'>, parts: SendStepParts): Promise<EventOf<'hook-outcome'>> {
-  const { step, attempt } = effect;
-  const isDrain = effect.hook?.name === 'before-stop';
-  const outcomes = await sendAndLogHook(effect, parts, isDrain ? drainControls(effect, parts) : undefined);
-  const failed = outcomes.filter(({ outcome }) => !succeeded(outcome)).map(({ on }) => on);
-  const others =
-    failed.length > 0 ? (effect.hook?.putBack ?? []).filter(({ on }) => !failed.includes(on)) : [];
-  // The lock records have this step already, and announcements side by side would void each other.
-  const announced = { ...parts, announcer: { ...parts.announcer, announce: async () => true } };
-  const hook = { name: 'after-start', putBack: [] } as const;
-  const sending = others.map((sent) =>
-    sendAndLogHook({ kind: 'run', step, attempt, hook, ...sent }, announced),
-  );
-  return { kind: 'hook-outcome', attempt, outcomes, putBack: (await Promise.all(sending)).flat() };
-}
-
 /** Sends the commands of a step and of its batch, logs how they ended, and returns that as an event for the engine. */
-const sendOwnCommands = async (
+export const sendStep = async (
   effect: EffectOf<'run'>,
   parts: SendStepParts,
 ): Promise<EventOf<'outcome'>> => {
@@ -117,15 +96,13 @@ const sendOwnCommands = async (
     const position = stepCommandCount + index;
     return { step: later.step, outcome: mergeOutcomes(outcomes.slice(position, position + 1)) };
   });
-  parts.log.writeOutcome(step, attempt, outcome);
+  // No postcondition shows the result of a detour, so the log gets the output of all its hosts.
+  const output = effect.detour && { stdout: ofStep.map(outputWithHost).join(''), stderr: '' };
+  parts.log.writeOutcome(step, attempt, { ...outcome, ...output });
   for (const later of batch) parts.log.writeOutcome(later.step, attempt, later.outcome);
   for (const [id, commands] of Map.groupBy(jobCommands ?? [], (later) => later.step)) {
     const ofItsHosts = ofStep.filter(({ on }) => commands.some((later) => later.on === on));
     parts.log.writeOutcome(id, attempt, mergeInJob(id, ofItsHosts));
   }
-  return { kind: 'outcome', attempt, outcome, batch };
+  return { kind: 'outcome', attempt, outcome, ofHosts: ofStep, batch };
 };
-
-/** Sends what an effect asks for: the commands of a step, or a hook around it. */
-export const sendStep = (effect: EffectOf<'run'>, parts: SendStepParts): Promise<RunEvent> =>
-  effect.hook ? sendHook(effect, parts) : sendOwnCommands(effect, parts);

@@ -6,7 +6,7 @@ import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts
 import { describeGivingUp, describeGoingOn, describeMoving } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
 import { wordToType } from '../../change/engine/confirmed-steps.ts';
-import { slowDrains } from '../../change/engine/joint-outage.ts';
+import { slowHosts } from '../../change/engine/joint-outage.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
@@ -162,7 +162,7 @@ const stopWaiting = (current: StepKeyContext) => {
     yes: true,
     decides: true,
     onAnswer: () =>
-      sendIfStillCurrent(current, { kind: 'stop-waiting' }, (newest) => slowDrains(newest.run).length > 0),
+      sendIfStillCurrent(current, { kind: 'stop-waiting' }, (newest) => slowHosts(newest.run).length > 0),
   });
 };
 

@@ -6,7 +6,7 @@ import {
   describeMissingApplications,
   describeUncompared,
 } from '../../../source/change/applications/problems.ts';
-import { waiveApplications } from '../../../source/change/applications/wait.ts';
+import { waiveAwaited } from '../../../source/change/decisions.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
 import { knownValue } from '../../../source/host/facts/known.ts';
 import { migrateRecord } from '../../../source/lock/migrate.ts';
@@ -445,7 +445,7 @@ describe('after the start', () => {
     const { saved: before, context } = afterStart(both, both);
     const saved = {
       ...before,
-      ...waiveApplications(before, [{ host: h2, name: 'a', hasFailed: false, seemsWell: true }]),
+      ...waiveAwaited(before, [{ host: h2, name: 'a', hasFailed: false, seemsWell: true }]),
     };
     expect(objections(restart, 'summary', context, saved)).toBe(
       'block: The container b on h2 has had no health check since weave is back.',

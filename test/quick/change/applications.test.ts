@@ -30,7 +30,7 @@ describe('before the stop', () => {
     const saved = plannedState(restart, contextAt(0, [...shop(STOPPED), state('db')]));
     const observed = stepOf(restart, 'stop', saved).observe?.({ ...contextAt(0, shop()), saved }, 0);
     const restores = [saved, { ...saved, ...observed }].map((one) =>
-      restart.steps(one).some(({ isRestore }) => isRestore),
+      restart.steps(one).some(({ stage }) => stage === 'restore'),
     );
     expect(restores).toEqual([false, true]);
   });

@@ -4,7 +4,7 @@ import { describeChange } from '../../../source/change/describe/describe.ts';
 import { defineProcedure } from '../../../source/change/procedure.ts';
 import { type CommandAction, commandAction } from '../../../source/change/steps/action.ts';
 import { finalCheck, preCheck, step } from '../../../source/change/steps/builders.ts';
-import { commandOf } from '../../../source/change/steps/step.ts';
+import { preparationOf } from '../../../source/change/steps/step.ts';
 import type { ChecklistItem } from '../../../source/change/steps/turn.ts';
 import { nothingToUndo } from '../../../source/change/steps/undo.ts';
 import { hookPath } from '../../../source/host/hooks.ts';
@@ -72,7 +72,7 @@ it.each([
   ['remove-peer', 'h2', 2],
 ] as const)('%s builds its drains, and guards each', (kind, target, count) => {
   const steps = changeOf(kind, five, target).steps({ 'hook-before-stop': five.map(host) });
-  const draining = steps.filter((one) => commandOf(one)?.drain);
+  const draining = steps.filter((one) => preparationOf(steps, one)?.stage === 'drain');
   expect(draining.map(({ preconditions }) => preconditions.some(({ id }) => id === 'newly-out'))).toEqual(
     Array(count).fill(true),
   );

@@ -23,6 +23,8 @@ export type Turn = {
   readonly waived?: readonly string[];
   /** The last question stopped weave for good, or said that it stays stopped without the console. */
   mayStayStopped?: boolean;
+  /** The last question has named the hook before-stop. */
+  wasDrainShown?: boolean;
   /** When the person confirmed the running step. If an earlier answer covers it, a second before it began. */
   decidedAt?: number;
   /** The hosts that the running step is announced to cut off together. */
@@ -71,8 +73,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     const [isDrain, isPutBack] = [name === 'hook-drain', name === 'hook-put-back'];
     const permit = turn.permits.find(
       ({ on, command }) =>
-        on === host.address &&
-        (!command || isShown(command) || (isDrain && command.says?.includes('before-stop'))),
+        on === host.address && (!command || isShown(command) || (isDrain && turn.wasDrainShown)),
     );
     if (!isDrain && !isPutBack) turn.permits = turn.permits.filter((one) => one !== permit);
     if (isDrain) turn.drained = [...(turn.drained ?? []), host];

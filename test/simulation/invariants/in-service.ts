@@ -10,7 +10,7 @@ import { hasLink, isOutOfService } from './hooks.ts';
 const KNOWN_AFTER = 20_000;
 
 /** Demands that a host has its debt on disk from before-stop until after-start has passed. */
-export const drainedHostsOwe = (hosts: readonly Host[], history: History, log: Log) => (): void => {
+export const preparedHostsOwe = (hosts: readonly Host[], history: History, log: Log) => (): void => {
   for (const host of hosts)
     if (isOutOfService(host, history) && !host.machine.files.has(OWED))
       log.violate('drained-owes', `${host.id} is drained, and has no record of its debt.`);

@@ -1,0 +1,91 @@
+import type { Millis } from '../../base/time.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Confirmation } from '../../journal/entry.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import type { HostCommand } from '../steps/action.ts';
+import { preparationOf, type Step, stepCommands } from '../steps/step.ts';
+import { withJointOutageBegun } from './joint-outage.ts';
+import type { PhaseOf, Run } from './run.ts';
+import { allSteps, currentStep, type RunUpdate } from './run-update.ts';
+import { sendStep } from './send.ts';
+
+// A step's result may have to hold until a later step. Such a preparation runs whenever that step is confirmed and the
+// result doesn't hold: at first, after a wait, and after a resume. The step is then checked again, and its own command
+// follows only if new readings leave its question as it was.
+
+/** A second check that takes longer counts as a wait, in ms. */
+const USUAL_CHECK: Millis = 30_000;
+
+/** How often one confirmation lets a preparation run again. It may itself cause the wait that follows it. */
+const MAX_RENEWALS = 2;
+
+export const currentPreparation = (run: Run): Step | undefined =>
+  preparationOf(allSteps(run), currentStep(run));
+
+/** Returns the hosts that this session has prepared for the current step, and that show it. */
+export function preparedHosts(run: Run): readonly HostAddress[] {
+  const { context, prepared } = run;
+  return prepared.flatMap(({ on }) =>
+    context && currentPreparation(run)?.prepares?.holds(context, on) ? on : [],
+  );
+}
+
+function pendingCommands(run: Run): readonly HostCommand[] {
+  const preparation = currentPreparation(run);
+  if (preparation === undefined || run.context === null) return [];
+  const fresh = preparedHosts(run).filter(
+    (id) => !run.prepared.some(({ on, isStale }) => on === id && isStale),
+  );
+  return stepCommands(preparation, run.context).filter(({ on }) => !fresh.includes(on));
+}
+
+/** Whether a preparation needs a new confirmation: it was undone behind this session's back, or it has run too often. */
+export function hasPreparationLapsed(run: Run): boolean {
+  const holding = preparedHosts(run);
+  return pendingCommands(run).some((pending) =>
+    run.prepared.some(
+      ({ on, renewals }) => on === pending.on && (!holding.includes(on) || renewals >= MAX_RENEWALS),
+    ),
+  );
+}
+
+/** Marks the preparations as stale once their step waits or asks, since no reading shows all that may undo them. */
+export function withStalePreparations(run: Run, now: Millis): Run {
+  const phase = run.phases[run.at];
+  if (run.prepared.every(({ isStale }) => isStale) || !phase || !('since' in phase)) return run;
+  if (phase.phase === 'running' || phase.phase === 'verifying') return run;
+  // Hosts that are always slow to read would be so again.
+  const isSlow = now - phase.since > USUAL_CHECK && run.prepared.every(({ renewals }) => renewals === 0);
+  if (phase.phase === 'checking' && !isSlow) return run;
+  return { ...run, prepared: run.prepared.map((one) => ({ ...one, isStale: true })) };
+}
+
+/** Sends the preparation of a confirmed step; null if none of its hosts needs one. `shown` is what was confirmed. */
+export function startPreparation(
+  run: Run,
+  step: Step,
+  now: Millis,
+  shown: PhaseOf<'ready'>['shown'],
+  confirmed: Confirmation | undefined,
+): RunUpdate | null {
+  const [preparation, pending, { context }] = [currentPreparation(run), pendingCommands(run), run];
+  if (!preparation?.prepares || !context) return null;
+  const isPending = ({ on }: Pick<HostCommand, 'on'>) => pending.some((one) => one.on === on);
+  const begun = stepCommands(preparation.prepares.takeBack, context)
+    .filter(isPending)
+    .map(({ on, command: takeBack }) => {
+      const last = run.prepared.find((one) => one.on === on);
+      const renewals = last && !confirmed ? last.renewals + 1 : 0;
+      const bootId = knownValue(lookUpHost(context, on).facts?.bootId);
+      return { on, takeBack, step: step.id, isRepeated: last !== undefined, renewals, bootId };
+    });
+  const prepared = [...run.prepared.filter((one) => !isPending(one)), ...begun];
+  const confirmedGroup = run.confirmedGroup ?? new Map([...shown].filter(([id]) => id === step.id));
+  const next = withJointOutageBegun(
+    { ...run, prepared, confirmedGroup },
+    preparation.prepares.outage(context),
+    now,
+  );
+  return sendStep(next, preparation, pending, now, { confirmed, purpose: { kind: 'prepare' } });
+}
