@@ -103,7 +103,6 @@ const trafficScope = (
     before: areAllHostsNew ? [] : comparable.filter((host) => !resetHosts?.includes(host)),
     after: changesMembers ? [...unchanged, ...joining] : members,
     joining,
-    changesMembers,
   };
 };
 

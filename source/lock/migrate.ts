@@ -51,6 +51,13 @@ const lateForget: Conversion = ({ procedure, step: { id, notes } }) =>
 const urgentStop: Conversion = ({ procedure, step: { id, sent } }) =>
   procedure === 'wipe-peer' && id === 'traffic' && sent === 'nothing' && { id: 'preflight' };
 
+/** The drain was sent as a part of its stop. Only the stop notes an outage, so without one it has yet to be sent. */
+const onlyDrained: Conversion = ({ step: { id, sent, notes } }) =>
+  sent === 'this' &&
+  notes['hook-before-stop'] !== undefined &&
+  /^(?:stop(?::.+)?|(?:restart|apply)(?:-back)?(?:-again)?)$/.test(id) &&
+  !notes.outages?.some((line) => line.includes(` open ${id} `)) && { sent: 'earlier' };
+
 /** Returns one list of a host's applications. Up to 0.7.0, only `attached` had the containers' addresses. */
 function mergedBaseline(notes: Notes, host: string): Notes {
   const [head, lines, attached] = ['baseline', 'applications', 'attached'].map(
@@ -104,6 +111,7 @@ const CONVERSIONS: readonly Conversion[] = [
   restartArguments,
   lateForget,
   urgentStop,
+  onlyDrained,
   baselines,
   slowApplications,
   withoutObsoleteNotes,

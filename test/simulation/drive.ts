@@ -47,6 +47,7 @@ export const drive = async (change: ActiveChange, parts: DriveParts): Promise<st
       }
       return seat.confirm(step, phase);
     }
+    if (run.ahead) return process.random() < 0.3 ? seat.confirmEarly() : undefined;
     if (process.random() < 0.1)
       change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed: step.confirmWord });
 

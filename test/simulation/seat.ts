@@ -10,6 +10,7 @@ import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { outagesOf } from '../../source/change/engine/expected-outages.ts';
 import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
+import { allSteps, askedRun, currentStep } from '../../source/change/engine/run-update.ts';
 import { beginsJob } from '../../source/change/steps/job.ts';
 import { receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
@@ -101,7 +102,8 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
   };
 
   const confirm = (step: Step, phase: PhaseOf<'ready'>): void => {
-    const { run, steps } = screen();
+    const run = askedRun(screen().run);
+    const steps = allSteps(run);
     const typed = step.confirmWord;
     // The screen offers a part of a restart by no key.
     const [group, rest] = [process.random() < 0.8 || beginsJob(step), process.random() < 0.5];
@@ -130,6 +132,14 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
   return {
     screen,
     confirm,
+    /** Answers the question that is asked ahead of its step. */
+    confirmEarly: (): void => {
+      const run = askedRun(screen().run);
+      const [step, phase] = [currentStep(run), run.phases[run.at]];
+      if (!step || phase?.phase !== 'ready') return;
+      log.count('people', 'answered early');
+      confirm(step, phase);
+    },
     /** The step and its phase, or how the change has ended. */
     place: () => place,
     /** How long the change has been at that place. */

@@ -7,7 +7,7 @@ import { fence } from '../../remote/lock/fence.ts';
 import { scripts } from '../../remote/scripts.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-update.ts';
+import { allSteps, askedRun } from '../engine/run-update.ts';
 import { buildTasks, stepsTitle, tasksToConfirm } from '../engine/tasks.ts';
 import { formatStepHosts } from '../engine/titles.ts';
 import { beginsJob } from '../steps/job.ts';
@@ -143,7 +143,7 @@ export const commandSections = (
   given: Run,
   output: readonly string[] = [],
 ): readonly Section<PanelLine>[] => {
-  const run = withPlannedState(given);
+  const run = withPlannedState(askedRun(given));
   const stepsByTask = coveredSteps(run);
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => verbatimLine(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');

@@ -28,7 +28,7 @@ import type { FindObstacles } from './obstacles.ts';
 import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
 import { planPanel } from './plan-panel.ts';
 import { failedPanel, runningWait, uncertainPanel, verifyingWait } from './progress.ts';
-import { questionPanel } from './question.ts';
+import { aheadPanel, questionPanel, withWaitingAnswer } from './question.ts';
 import { isWait, type StepState, type Wait, waitPanel } from './wait.ts';
 import { nextActions, withWaysOut } from './ways-out.ts';
 
@@ -149,9 +149,16 @@ export const describeChange = (
     const facts = noteFacts(current, log, (text) => renderForRun(run, text));
     return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run), lockExit?.leftOn));
   }
-  const state = drainWait(run) ?? maintenanceState(run, now) ?? currentStepState(run, steps, now, options);
+  const state =
+    aheadPanel(run) ??
+    drainWait(run) ??
+    maintenanceState(run, now) ??
+    currentStepState(run, steps, now, options);
   const ofStep = isWait(state)
-    ? waitPanel(run, withAfterStart(run, withSlowDrains(run, state, now), now), now, findObstacles)
+    ? withWaitingAnswer(
+        run,
+        waitPanel(run, withAfterStart(run, withSlowDrains(run, state, now), now), now, findObstacles),
+      )
     : withWaysOut(run, state, findObstacles);
   const shown = withOpenOutages(
     run,

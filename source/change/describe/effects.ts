@@ -64,7 +64,7 @@ function preparationShownWith(run: Run, step: Step): Step | undefined {
 }
 
 /** Returns the texts of a step's commands. That of its preparation goes in front, as a person would paste it. */
-function commandTexts(run: Run, step: Step, place: Place) {
+export function commandTexts(run: Run, step: Step, place: Place) {
   const { context } = run;
   if (context === null) return [];
   const preparation = preparationShownWith(run, step);

@@ -4,7 +4,7 @@ import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/result.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import { skipReason, stepsSkippedTogether } from '../engine/step-groups.ts';
+import { stepsSkippedTogether } from '../engine/step-groups.ts';
 import {
   canRollBackUpgrade,
   hasChangedNothing,
@@ -13,6 +13,7 @@ import {
 } from '../engine/stop-rules.ts';
 import { runNames } from '../engine/titles.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
+import { skipReason } from './skip-reason.ts';
 
 // The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are
 // messages that hold hosts and commands as data. `renderPanel` then turns these into strings.

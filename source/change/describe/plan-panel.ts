@@ -4,21 +4,12 @@ import { width } from '../../base/text/width.ts';
 import { fillLines } from '../../base/text/wrap-message.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
-import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-update.ts';
 import { buildTasks, type Task, tasksToConfirm } from '../engine/tasks.ts';
 import { fullTitle, renderForRun } from '../engine/titles.ts';
 import { fitRow } from '../row.ts';
-import {
-  commandOf,
-  hostAddresses,
-  maintenanceOf,
-  optionalReason,
-  preparationOf,
-  type Step,
-} from '../steps/step.ts';
-import { shownPath } from './effects.ts';
+import { commandOf, hostAddresses, maintenanceOf, optionalReason, type Step } from '../steps/step.ts';
+import { commandTexts, shownPath } from './effects.ts';
 import {
   cancelAction,
   choiceAction,
@@ -95,9 +86,8 @@ const taskSummary = (run: Run, { steps }: Task): string => {
   // Several commands on one host are too long for a line.
   const restarts =
     commandOf(first)?.weave === 'stops' && steps.some((step) => commandOf(step)?.weave === 'starts');
-  if (first?.group?.isTurn || restarts || preparationOf(allSteps(run), first)) return '';
-  if (!first || !run.context) return '';
-  return stepCommand(first, run.context)?.says ?? '';
+  if (first?.group?.isTurn || restarts) return '';
+  return (first && commandTexts(run, first, 'printed-plan')[0]?.says) ?? '';
 };
 
 const isTurn = ({ steps }: Task): boolean => steps[0]?.group?.isTurn === true;

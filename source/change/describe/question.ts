@@ -1,9 +1,10 @@
 import { lowerFirst } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { laterTurns, wordToType } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-update.ts';
+import { allSteps, currentStep } from '../engine/run-update.ts';
+import { hasChangedNothing } from '../engine/stop-rules.ts';
 import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
 import { formatStepHosts, renderForRun, withFullNames } from '../engine/titles.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
@@ -165,3 +166,42 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
     needsTypedWord ? [] : undoLines(run, asked),
   );
 };
+
+/** Returns all that the question of a run's current step says, in a form to compare. */
+export function questionText(run: Run, phase: Ready): string {
+  const step = currentStep(run);
+  const { lines = [], below = [] } = step ? questionPanel(run, step, phase) : {};
+  return [...lines, ...below].map(({ text }) => messageKey(text)).join('\n');
+}
+
+/** Builds the panel of the question that is asked ahead of its step; null if there is none. */
+export function aheadPanel(run: Run): DraftPanel | null {
+  const { ahead } = run;
+  const [step, phase] = [ahead && currentStep(ahead), ahead?.phases[ahead.at]];
+  if (!ahead || !step || phase?.phase !== 'ready') return null;
+  const question = questionPanel(ahead, step, phase);
+  const running = hasChangedNothing(run) ? 'all hosts and their traffic' : 'that the last step holds';
+  // All other keys act on the step that is still under way.
+  const answers = question.actions.filter(({ action }) => ['yes', 'first', 'rest'].includes(action));
+  return {
+    ...question,
+    actions: [...answers, { ...leaveAction(run), does: '' }],
+    below: [
+      line(`Still checking ${running}. Your answer waits for that.`, { label: '◐ ' }),
+      ...question.below,
+    ],
+  };
+}
+
+/** Ends the panel of a wait with the note that an early answer waits, too. */
+export function withWaitingAnswer({ answer }: Run, shown: DraftPanel): DraftPanel {
+  if (answer?.question === undefined) return shown;
+  return {
+    ...shown,
+    lines: [
+      ...shown.lines,
+      line(''),
+      line('Your answer is noted. It takes effect once all checks have passed.'),
+    ],
+  };
+}

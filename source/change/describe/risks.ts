@@ -9,13 +9,21 @@ import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { attachedContainers, describeContainers } from '../checks/network/containers.ts';
 import { containersStoppingWithWeave } from '../checks/running.ts';
 import { isUnreachable } from '../engine/absence.ts';
-import { jointOutageIn, type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
+import { type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
 import { describeJointDrain } from '../hooks/joint-drain.ts';
 import { distinctNames } from '../row.ts';
-import { receivingHosts, type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
+import {
+  type JointOutage,
+  preparationOf,
+  receivingHosts,
+  type Step,
+  startsWeave,
+  stepHosts,
+  stepUndo,
+} from '../steps/step.ts';
 
 // Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
 // the weave network for how long.
@@ -114,6 +122,15 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
   });
   return losses.length === 0 ? null : joinMessages(losses);
 };
+
+/** Returns the outage that begins with the preparation of `steps` already; null if they have none. */
+export function jointOutageIn(run: Run, steps: readonly Step[]): JointOutage | null {
+  const { context } = run;
+  const outages = steps.map(
+    (step) => context && preparationOf(allSteps(run), step)?.prepares?.outage(context),
+  );
+  return outages.find(Boolean) ?? null;
+}
 
 /** Says how long nothing serves because these steps drain several hosts at once. Null if they don't. */
 export function describeDrainOutage(run: Run, steps: readonly Step[]): Message | null {

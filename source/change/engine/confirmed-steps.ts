@@ -1,5 +1,7 @@
 import { Secret } from '../../base/text/secret.ts';
+import type { Millis } from '../../base/time.ts';
 import type { CheckContext } from '../checks/check.ts';
+import type { CheckRecord } from '../checks/result.ts';
 import { restOfJob } from '../steps/job.ts';
 import {
   commandOf,
@@ -11,12 +13,12 @@ import {
   stepHosts,
 } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
-import type { Run } from './run.ts';
+import { stepCommand } from './preconditions.ts';
+import type { PhaseOf, Run } from './run.ts';
 import { allSteps } from './run-update.ts';
 import { restOfGroup } from './step-groups.ts';
 
 // Decides which steps one confirmation covers, and what of them must stay the same until they run.
-// A rolling change works on one peer after the other. The group of steps for one peer is called its turn.
 
 /**
  * The fingerprint of each step that a confirmation covers, by step id. A fingerprint is a `Secret` because it includes
@@ -66,7 +68,7 @@ const stepsWithWork = (steps: readonly Step[], context: CheckContext): readonly 
 };
 
 /** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
-export const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Fingerprints => {
+const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Fingerprints => {
   const rest = stepsWithWork([step, ...restOfGroup(run, step)], context).filter(
     (member) => member !== step && canBeConfirmedEarly(member, context, step.confirmWord),
   );
@@ -74,6 +76,21 @@ export const shownForConfirmation = (run: Run, step: Step, context: CheckContext
   const covered = new Set([step, ...restOfJob(allSteps(run), step), ...rest]);
   return new Map([...covered].map((member) => [member.id, fingerprint(member, context)]));
 };
+
+/** Builds the `ready` phase, which holds what the operator is asked to confirm, with a new confirmation id. */
+export function readyPhase(
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  since: Millis,
+  checks: readonly CheckRecord[],
+): PhaseOf<'ready'> {
+  const command = stepCommand(step, context);
+  // A parallel step has no single host. `command` is that of its first host.
+  const others = step.on === null && command !== null && { alongside: stepCommands(step, context).slice(1) };
+  const shown = shownForConfirmation(run, step, context);
+  return { phase: 'ready', since, checks, confirmationId: run.lastNumber + 1, command, ...others, shown };
+}
 
 /** Whether two confirmations would cover the same. */
 export const isSameShown = (a: Fingerprints, b: Fingerprints): boolean =>

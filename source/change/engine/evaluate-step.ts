@@ -4,19 +4,20 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { isSameCommand } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { type CheckRecord, needsNoAnswer, resultKey } from '../checks/result.ts';
+import { questionText } from '../describe/question.ts';
 import { restOfJob } from '../steps/job.ts';
 import { isAlreadyDone, runPostconditions, type Step, stepCommands } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import { batchCandidates } from './batch.ts';
-import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
+import { isSameShown, readyPhase } from './confirmed-steps.ts';
 import { outcomeFromJob } from './job.ts';
 import { followReboot } from './maintenance.ts';
-import { isAccepted, runPreconditions, stepCommand, unresolvedChecks } from './preconditions.ts';
+import { isAccepted, runPreconditions, unresolvedChecks } from './preconditions.ts';
 import { hasPreparationLapsed } from './preparation.ts';
 import { retestReturnedHosts } from './retest.ts';
-import type { BatchCommand, PhaseOf, Run } from './run.ts';
+import type { Answer, BatchCommand, PhaseOf, Run } from './run.ts';
 import { markStepVerified } from './run-steps.ts';
-import { allSteps, type RunUpdate, withPhase } from './run-update.ts';
+import { allSteps, askedRun, type RunUpdate, withEffects, withPhase } from './run-update.ts';
 import { leaveOutStep, skipStep } from './skip-step.ts';
 import { executeStep, startVerifyingJobStep } from './start-step.ts';
 import {
@@ -24,14 +25,16 @@ import {
   hostsToRenew,
   maxContextAge,
   maxReadingAge,
+  readHostsEffect,
   readIntervals,
   renewReadingsEffects,
   unreadGroupHosts,
 } from './step-readings.ts';
 import { confirmationWhileBlocked, waitingResults } from './waiting.ts';
 
-// Decides whether the current step of a change may start: see `evaluateStep`, at the end. A group is several steps that
-// the operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time.
+// Decides whether the current step of a change may start: see `evaluateStep`, at the end.
+
+type NotBegun = PhaseOf<'checking' | 'blocked' | 'ready'>;
 
 const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
   a.length === b.length &&
@@ -98,38 +101,13 @@ const chooseBatch = (
   return batch;
 };
 
-/**
- * Builds the `ready` phase, which holds what the operator is asked to confirm, with a new confirmation id.
- * Returns `unchanged` if the current `phase` already shows exactly that, so that its id stays valid.
- */
-const nextReadyPhase = (
-  run: Run,
-  step: Step,
-  context: CheckContext,
-  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
-  checks: readonly CheckRecord[],
-): PhaseOf<'ready'> | 'unchanged' => {
-  const command = stepCommand(step, context);
-  const shown = shownForConfirmation(run, step, context);
-  const sameAsBefore =
-    phase.phase === 'ready' &&
-    areSameResults(phase.checks, checks) &&
-    isSameCommand(phase.command, command) &&
-    isSameShown(phase.shown, shown);
-  if (sameAsBefore) return 'unchanged';
-  const confirmationId = run.lastNumber + 1;
-  // A parallel step has no single host. `command` is that of its first host.
-  const isParallel = step.on === null && command !== null;
-  const otherCommands = isParallel ? { alongside: stepCommands(step, context).slice(1) } : {};
-  return { phase: 'ready', since: phase.since, checks, confirmationId, command, ...otherCommands, shown };
-};
+/** Whether the question that was asked ahead of the current step is this one. */
+const wasAskedAhead = (run: Run, earlier: PhaseOf<'ready'>, ready: PhaseOf<'ready'>): boolean =>
+  isSameShown(earlier.shown, ready.shown) &&
+  questionText(askedRun(run), earlier) === questionText(run, ready);
 
 /** A step that waits for applications reads its hosts more often, and tests the traffic less often. */
-function renewalsBeforeStart(
-  step: Step,
-  context: CheckContext,
-  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
-) {
+function renewalsBeforeStart(step: Step, context: CheckContext, phase: NotBegun) {
   const isWaiting = phase.phase === 'blocked' && waitingResults(phase.checks).length > 0;
   const needed = phase.phase === 'blocked' ? undefined : hostsToRenew(step, context, phase.since);
   if (!isWaiting)
@@ -139,25 +117,42 @@ function renewalsBeforeStart(
   });
 }
 
+/** Returns the answer that a person has given to this very question a short while ago. */
+function standingAnswer(run: Run, step: Step, ready: PhaseOf<'ready'>, now: Millis): Answer | undefined {
+  const { answer, context } = run;
+  if (answer?.step !== step.id || !context || now - answer.at > maxReadingAge * waitFactor(context.view))
+    return undefined;
+  const isSameText = answer.question === undefined || answer.question === questionText(run, ready);
+  return isSameText && isSameShown(answer.shown, ready.shown) ? answer : undefined;
+}
+
 /** Starts a step whose checks pass, if an answer or an earlier confirmation covers it. Otherwise it asks. */
 const startOrAsk = (
   run: Run,
   step: Step,
   context: CheckContext,
-  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
+  phase: NotBegun,
   checks: readonly CheckRecord[],
   now: Millis,
 ): RunUpdate => {
   const readEffects = renewalsBeforeStart(step, context, phase);
-  const ready = nextReadyPhase(run, step, context, phase, checks);
-  if (ready === 'unchanged') return [run, readEffects];
-  const readyRun = withPhase({ ...run, lastNumber: ready.confirmationId }, ready);
+  const next = readyPhase(run, step, context, phase.since, checks);
+  // A question keeps its id while it stays the same, so that it can be answered by whoever is reading or typing.
+  const isUnchanged =
+    phase.phase === 'ready' &&
+    areSameResults(phase.checks, checks) &&
+    isSameCommand(phase.command, next.command) &&
+    isSameShown(phase.shown, next.shown);
+  if (isUnchanged) return [run, readEffects];
+  const early = run.ahead?.phases[run.at];
+  const { confirmationId } = early?.phase === 'ready' && wasAskedAhead(run, early, next) ? early : next;
+  const ready = { ...next, confirmationId };
+  const readyRun = withPhase({ ...run, lastNumber: Math.max(run.lastNumber, confirmationId) }, ready);
   const isFresh = now - context.now <= maxContextAge;
-  const answer =
-    phase.phase === 'checking' && now - phase.since <= maxReadingAge * waitFactor(context.view)
-      ? phase.answer
-      : undefined;
-  if (isFresh && answer && isSameShown(answer.shown, ready.shown))
+  const answer = isFresh ? standingAnswer(run, step, ready, now) : undefined;
+  if (answer && step.rechecksAfterAnswer && phase.since < answer.at)
+    return withEffects(withPhase(run, { phase: 'checking', since: now }), readHostsEffect(step));
+  if (answer)
     return executeStep({ ...readyRun, confirmedGroup: answer.confirmedGroup }, step, now, ready, answer);
   const isConfirmed =
     isCoveredByGroup(run, step, checks, ready.shown) ||
@@ -175,7 +170,7 @@ export const evaluateStep = (
   run: Run,
   step: Step,
   context: CheckContext,
-  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
+  phase: NotBegun,
   now: Millis,
 ): RunUpdate => {
   const { since } = phase;
@@ -183,11 +178,9 @@ export const evaluateStep = (
   if (!isReadyToEvaluate(run, step, context, since)) return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
   const unresolved = unresolvedChecks(run, step, checks);
+  const confirmedGroup = confirmationWhileBlocked(run, unresolved);
   const blocked: RunUpdate = [
-    withPhase(
-      { ...run, confirmedGroup: confirmationWhileBlocked(run, unresolved) },
-      { phase: 'blocked', since, checks },
-    ),
+    withPhase({ ...run, confirmedGroup }, { phase: 'blocked', since, checks }),
     readEffects,
   ];
   if (run.lock.kind === 'suspended' || run.lock.kind === 'lost') return blocked;
@@ -210,12 +203,9 @@ export const evaluateStep = (
   if (followed !== null) return followed;
   if (unresolved.length > 0) return blocked;
   // A step that only runs checks needs no confirmation. A plan holds no lock, and so stays at its pre-check.
-  if (step.action.kind === 'check-only' && run.lock.kind === 'held') {
-    const wasAlreadyDone = false;
+  if (step.action.kind === 'check-only' && run.lock.kind === 'held')
     return (
-      retestReturnedHosts(run, step, context, now) ??
-      markStepVerified(run, step, context, wasAlreadyDone, checks)
+      retestReturnedHosts(run, step, context, now) ?? markStepVerified(run, step, context, false, checks)
     );
-  }
   return startOrAsk(run, step, context, phase, checks, now);
 };

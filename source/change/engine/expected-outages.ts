@@ -1,7 +1,7 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import { unitResetsWeave } from '../checks/network/containers.ts';
 import { estimateRestart } from '../outages/estimate.ts';
-import { commandOf, type JointOutage, preparationOf, receivingHosts, type Step } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
 
@@ -40,12 +40,3 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
   ];
   return outages.filter((outage) => outage.hosts.length > 0);
 };
-
-/** Returns the outage that begins with the preparation of `steps` already; null if they have none. */
-export function jointOutageIn(run: Run, steps: readonly Step[]): JointOutage | null {
-  const { context } = run;
-  const outages = steps.map(
-    (step) => context && preparationOf(allSteps(run), step)?.prepares?.outage(context),
-  );
-  return outages.find(Boolean) ?? null;
-}

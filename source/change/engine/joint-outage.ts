@@ -1,6 +1,5 @@
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { LoggedJointOutage } from '../../journal/outage.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { commandOf, type JointOutage, type Step } from '../steps/step.ts';
 import type { DatedOutage, EventOf, Run } from './run.ts';
@@ -29,14 +28,6 @@ export function withJointOutageEnded(run: Run, context: CheckContext): Run {
   const ended = { ...open, until: context.readings.get(back)?.at };
   return { ...run, jointOutages: run.jointOutages?.map((one) => (one === open ? ended : one)) };
 }
-
-export const loggedJointOutagesOf = ({ jointOutages = [] }: Run): readonly LoggedJointOutage[] =>
-  jointOutages.map(({ hosts, isWholeSite, atMost, since, until }) => ({
-    hosts,
-    isWholeSite,
-    announced: atMost / 1000,
-    seconds: until === undefined ? null : Math.ceil((until - since) / 1000),
-  }));
 
 /** Returns the hosts whose preparation keeps the outage going, and can still be interrupted. */
 export function slowHosts(run: Run): readonly HostAddress[] {

@@ -6,7 +6,7 @@ import { maintenanceOf, type Step } from '../steps/step.ts';
 import { isUnreachable } from './absence.ts';
 import type { Run } from './run.ts';
 import { markStepVerified } from './run-steps.ts';
-import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { journalEffect, type RunUpdate, verifyingSince, withEffects, withPhase } from './run-update.ts';
 import { readHostsEffect } from './step-readings.ts';
 
 // The two ends of the work on a host: a reboot, which needs no key, and a person's word. Neither sends a command.
@@ -21,14 +21,10 @@ export function rebootStage(context: CheckContext, id: HostAddress): 'away' | 'b
 export function followReboot(run: Run, step: Step, context: CheckContext): RunUpdate | null {
   const work = maintenanceOf(step);
   if (!work || rebootStage(context, work.host) === null) return null;
-  const phase = {
-    phase: 'verifying',
-    since: context.now,
-    outcome: null,
-    checks: [],
-    heldSince: null,
-  } as const;
-  return withEffects(withPhase({ ...run, confirmedGroup: null }, phase), readHostsEffect(step));
+  return withEffects(
+    withPhase({ ...run, confirmedGroup: null }, verifyingSince(context.now)),
+    readHostsEffect(step),
+  );
 }
 
 /** Whether a person may say now that the work on a host is done without a reboot. */

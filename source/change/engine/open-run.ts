@@ -1,7 +1,5 @@
 import type { Message } from '../../base/text/message.ts';
-import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
-import { entryParts } from '../../journal/parts.ts';
 import type { LockRecord, LockStep } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { UNKNOWN_HOST } from '../checks/host-lookup.ts';
@@ -13,11 +11,10 @@ import { commandOf, type Step } from '../steps/step.ts';
 import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep } from './run-steps.ts';
-import { journalEffect, pastPreparations, type RunUpdate, withEffects } from './run-update.ts';
+import { decisionEffect, pastPreparations, type RunUpdate, withEffects } from './run-update.ts';
 import { markStepUncertain } from './step-problems.ts';
 
-// Creates a run, the state of a change in progress: as a plan, as a new change, or from the record in the cluster's
-// lock, which names the step that an interrupted change had reached. The first step is always the pre-check.
+// Creates a run: as a plan, as a new change, or from the lock record of an interrupted one.
 
 /** Returns a run before its first step, with the lock held. */
 const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): Run => ({
@@ -60,22 +57,13 @@ export const openRun = (
   const { acknowledged, accepted, overridden, context: planContext } = decided ?? fresh;
   const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden, planContext }, now);
   // A decision's key is `STEP/CHECK`, where CHECK may have further slashes.
-  const logDecision = (kind: 'acknowledged' | 'override', key: string, reason: Message): RunEffect => {
-    const [step = '', ...check] = key.split('/');
-    return journalEffect({
-      kind,
-      step,
-      check: check.join('/'),
-      reason: render(reason),
-      parts: entryParts({ reason }),
-    });
+  const logDecision = (key: string, reason: Message, kind?: 'override'): RunEffect => {
+    const [id = '', ...check] = key.split('/');
+    return decisionEffect({ id }, check.join('/'), reason, kind);
   };
-  return withEffects(
-    run,
-    ...[...run.acknowledged].map(([key, warning]) => logDecision('acknowledged', key, acceptedText(warning))),
-    ...[...run.overridden].map(([key, { reason }]) => logDecision('override', key, reason)),
-    ...effects,
-  );
+  const warnings = [...acknowledged].map(([key, warning]) => logDecision(key, acceptedText(warning)));
+  const overrides = [...overridden].map(([key, { reason }]) => logDecision(key, reason, 'override'));
+  return withEffects(run, ...warnings, ...overrides, ...effects);
 };
 
 /** Starts a run that is only a plan: it is checked like a change, but holds no lock and can't send anything. */
@@ -90,7 +78,7 @@ export const plannedState = (procedure: Procedure, context: CheckContext | null)
   context === null ? {} : { ...procedure.steps(context.saved)[0]?.saveState?.(context), ...context.saved };
 
 /** Returns the run's own readings of the hosts. Until it has read them all, those of the approved plan stand in. */
-const contextForPreview = ({ procedure, context, planContext }: Run): Run['context'] => {
+export const contextForPreview = ({ procedure, context, planContext }: Run): Run['context'] => {
   const areAllRead = procedure.hosts.every(({ address }) => context?.readings.has(address));
   return areAllRead ? context : (planContext ?? context);
 };

@@ -7,7 +7,6 @@ import type { HostOutcome } from '../steps/action.ts';
 
 // A parallel step sends a command to several hosts at once, but the engine judges one outcome per step. This file
 // merges the hosts' outcomes. One is `unsent` if the command was not sent, and `lost` if it is not known how it ended.
-// The fence is a wrapper on the host that refuses a command unless the cluster's lock there is ours.
 
 /** The outcome of a command that has not run to its end on some of several hosts. */
 type PartialOutcome = Extract<Outcome, { kind: 'lost' }> & {

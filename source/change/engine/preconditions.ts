@@ -17,8 +17,7 @@ import type { Run } from './run.ts';
 import { allSteps, currentStep } from './run-update.ts';
 import { waitingResults } from './waiting.ts';
 
-// Finds what still holds a step back, after what the operator has accepted or overridden. The pre-check is a change's
-// first step.
+// Finds what still holds a step back, after what the operator has accepted or overridden.
 
 /** Returns the key `STEP/CHECK` under which a run stores an accepted warning or an overridden check. */
 export const stepCheckKey = (step: Step, check: string): string => `${step.id}/${check}`;

@@ -3,8 +3,7 @@ import type { Step } from '../steps/step.ts';
 import { captureBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 
-// A run (a change in progress) keeps its current step and its saved state in the lock record, which is stored on the
-// hosts. That lets another console resume the run if this one dies. This file builds what is stored there.
+// Builds what the lock record keeps of a run, so that another console can resume it if this one dies.
 
 /**
  * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were

@@ -6,8 +6,7 @@ import { enterStep } from './run-steps.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects } from './run-update.ts';
 import { hasChangedNothing } from './stop-rules.ts';
 
-// A procedure may have a `rollback`: a second list of steps, which undoes its unfinished work. This file switches a run
-// (a change in progress) over to that list.
+// Switches a run to its procedure's `rollback`: a second list of steps, which undoes the unfinished work.
 
 /** Whether the run has switched to the steps of its procedure's `rollback`. */
 export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
@@ -52,7 +51,10 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
     ({ prepares }, index): StepPhase =>
       index < at && !prepares ? { phase: 'done', already: false } : { phase: 'waiting' },
   );
-  const [next, effects] = enterStep({ ...run, saved, at, phases, confirmedGroup: null, pausing: false }, now);
+  const [next, effects] = enterStep(
+    { ...run, saved, at, phases, confirmedGroup: null, pausing: false, ahead: undefined, answer: undefined },
+    now,
+  );
   return withEffects(next, ...givenUpEntries(run, step).map(journalEffect), ...effects);
 };
 

@@ -20,14 +20,12 @@ import {
   type RunUpdate,
   withEffects,
   withPhase,
+  withSavedState,
 } from './run-update.ts';
 import { isCoveredBySharedLook, newSharedLook, stepTestedInPreCheck } from './shared-readings.ts';
 import { canReuseReadings, readHostsEffect, unreadGroupHosts } from './step-readings.ts';
 
-// Moves a run (a change in progress) from its current step, `run.at`, to the next. A group is several steps that the
-// operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time.
-// A step usually passes through the phases waiting, checking, ready, running, verifying and done. Nothing here does
-// I/O: each function returns a `RunUpdate`, the pair of the next state and the effects for the caller to perform.
+// Moves a run from its current step, `run.at`, to the next.
 
 /**
  * Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the
@@ -116,18 +114,11 @@ export const completeStep = (
 ): RunUpdate => {
   const settled = withSettledOutages(run, context);
   const saved = step.saveState === undefined ? settled : { ...settled, ...step.saveState(context) };
-  const knownPhases = withPhase(run, finalPhase).phases;
-  // The list of steps depends on the saved state, and may have grown. New steps begin as `waiting`.
-  const phases = run.procedure
-    .steps(saved)
-    .map((_, at): StepPhase => knownPhases[at] ?? { phase: 'waiting' });
   // Where somebody else has stopped weave, its start undoes the preparation.
   const prepared = commandOf(step)?.weave ? [] : run.prepared;
-  const [next, effects] = continueRun(
-    { ...run, phases, saved, prepared, at: pastPreparations(run.procedure.steps(saved), run.at + 1) },
-    context,
-    run.phases[run.at],
-  );
+  const at = pastPreparations(run.procedure.steps(saved), run.at + 1);
+  const completed = { ...withSavedState(withPhase(run, finalPhase), saved), prepared, at };
+  const [next, effects] = continueRun(completed, context, run.phases[run.at]);
   // A pause waits until the whole batch or job has been verified.
   const isInBatch = next.phases[next.at]?.phase === 'verifying';
   const nextStep = currentStep(next);

@@ -2,11 +2,9 @@ import type { Message } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
+import type { Outcome } from '../../remote/command.ts';
 import type { Step } from '../steps/step.ts';
-import type { Detour, Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
-
-// A run is a change in progress: a list of steps, of which `run.at` is the current one. Its transitions are pure
-// functions, which are built from these parts.
+import type { Detour, PhaseOf, Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
 /** The result of a transition: the next state of the run, and the effects to perform. */
 export type RunUpdate = readonly [Run, readonly RunEffect[]];
@@ -18,14 +16,15 @@ export const withEffects = (run: Run, ...effects: readonly RunEffect[]): RunUpda
 export const journalEffect = (entry: RunJournalEntry): RunEffect => ({ kind: 'journal', entry });
 
 /** Returns the effect that logs what a person has accepted or decided at a step. */
-export const decisionEffect = ({ id }: Pick<Step, 'id'>, check: string, reason: Message): RunEffect =>
-  journalEffect({
-    kind: 'acknowledged',
-    step: id,
-    check,
-    reason: render(reason),
-    parts: entryParts({ reason }),
-  });
+export function decisionEffect(
+  { id: step }: Pick<Step, 'id'>,
+  check: string,
+  reason: Message,
+  kind?: 'override',
+): RunEffect {
+  const parts = entryParts({ reason });
+  return journalEffect({ kind: kind ?? 'acknowledged', step, check, reason: render(reason), parts });
+}
 
 /** Returns the run with its current step in this phase. */
 export const withPhase = (run: Run, phase: StepPhase): Run => ({
@@ -65,3 +64,20 @@ export function currentDetour({ phases, at }: Run): Detour | undefined {
 /** Returns the index of the first step from `at` on that has a turn of its own, which a preparation has not. */
 export const pastPreparations = (steps: readonly Step[], at: number): number =>
   steps[at]?.prepares ? pastPreparations(steps, at + 1) : at;
+
+/** Returns the run whose current step a person is asked about. */
+export const askedRun = (run: Run): Run => run.ahead ?? run;
+
+/** Returns the phase in which a step begins to wait for its postconditions. `began`: when its command was sent. */
+export const verifyingSince = (
+  since: Millis,
+  outcome: Outcome | null = null,
+  began?: Millis,
+): PhaseOf<'verifying'> => ({ phase: 'verifying', since, began, outcome, checks: [], heldSince: null });
+
+/** Returns the run with more saved state. Its steps depend on that, and new ones begin as `waiting`. */
+export const withSavedState = (run: Run, saved: Run['saved']): Run => ({
+  ...run,
+  saved,
+  phases: run.procedure.steps(saved).map((_, at) => run.phases[at] ?? { phase: 'waiting' }),
+});

@@ -14,7 +14,6 @@ import type { StepOutcome } from './parallel-outcome.ts';
 
 // The types of the engine that carries out a change. The pure function `transition` takes a `Run` and a `RunEvent`, and
 // returns the next `Run` with the `RunEffect`s to perform. Their results come back as further events.
-// The operator confirms steps one by one, or a group of them at once, such as the same edit on every host.
 
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {
@@ -23,9 +22,13 @@ type CheckedPhase<Name> = {
   readonly checks: readonly CheckRecord[];
 };
 
-/** A confirmation that takes effect if new readings leave the question as it was. */
-type Answer = {
+/** A confirmation that takes effect if the checks pass, and new readings leave the question as it was. */
+export type Answer = {
+  readonly step: string;
+  readonly at: Millis;
   readonly shown: ReadonlyMap<string, Secret>;
+  /** The whole text of the question, if that was asked ahead. */
+  readonly question?: string;
   readonly confirmedGroup: Run['confirmedGroup'];
   readonly confirmed: Confirmation;
 };
@@ -60,11 +63,10 @@ export type DatedOutage = JointOutage & { readonly since: Millis; readonly until
 /** The state of one step. The usual order is waiting, checking, ready, running, verifying, done. */
 export type StepPhase =
   | { readonly phase: 'waiting' }
-  /** Its hosts are being read: before its question, or once more after the `answer`. */
+  /** Its hosts are being read: before its question, or once more after the answer. */
   | {
       readonly phase: 'checking';
       readonly since: Millis;
-      readonly answer?: Answer;
       /** Set after its preparation was taken back: what to do once its hosts are read. */
       readonly leaving?: Leaving;
     }
@@ -186,6 +188,9 @@ export type Run = {
    * exactly that.
    */
   readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
+  /** The run as it is expected to be at its next question, while that is shown already. See `ask-ahead.ts`. */
+  readonly ahead?: Run;
+  readonly answer?: Answer;
   /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
   /** The word that the operator has typed for a manual step, in this session. */

@@ -6,7 +6,7 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { receivingHosts, type Step } from '../steps/step.ts';
 import { startPreparation } from './preparation.ts';
 import type { PhaseOf, Run } from './run.ts';
-import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { journalEffect, type RunUpdate, verifyingSince, withEffects, withPhase } from './run-update.ts';
 import { type Sending, sendStep } from './send.ts';
 import { maxContextAge, readHostsEffect } from './step-readings.ts';
 
@@ -19,9 +19,8 @@ const startVerifyingManualStep = (
   confirmed: Confirmation | undefined,
 ): RunUpdate => {
   const doneByHand = new Map(run.doneByHand).set(step.id, now);
-  const phase = { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null } as const;
   const entry = journalEffect({ kind: 'said', step: step.id, words: render(statement), confirmed });
-  return withEffects(withPhase({ ...run, doneByHand }, phase), entry, readHostsEffect(step));
+  return withEffects(withPhase({ ...run, doneByHand }, verifyingSince(now)), entry, readHostsEffect(step));
 };
 
 /**
@@ -59,7 +58,7 @@ export function startVerifyingJobStep(
   const confirmedGroup = succeeded(outcome) ? run.confirmedGroup : null;
   const verifying = withPhase(
     { ...run, confirmedGroup, sent: new Set(run.sent).add(step.id) },
-    { phase: 'verifying', since, began: since, outcome, checks: [], heldSince: null },
+    verifyingSince(since, outcome, since),
   );
   return withEffects(verifying, isFresh ? { kind: 'evaluate' } : readHostsEffect(step));
 }

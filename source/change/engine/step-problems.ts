@@ -8,8 +8,7 @@ import type { PhaseOf, Run, StepPhase } from './run.ts';
 import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
 import { readHostsEffect } from './step-readings.ts';
 
-// The two ways in which a step of a run (a change in progress) can go wrong. It has "failed" if its result is known to
-// be missing. It is "uncertain" if its command may have run, but the result was not seen.
+// A step has "failed" if its result is known to be missing, and is "uncertain" if its command may have run unseen.
 
 /** Why a step failed or is uncertain, with its last check results. */
 type StepProblem = { readonly why: Message; readonly checks?: readonly CheckRecord[] };

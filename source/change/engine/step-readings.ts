@@ -9,9 +9,7 @@ import type { EffectOf, Run, RunEffect } from './run.ts';
 import { allSteps } from './run-update.ts';
 import { restOfGroup } from './step-groups.ts';
 
-// Decides when the hosts of a step are read, and for how long a reading (the facts fetched from one host) is valid.
-// The check context holds the latest readings. An `inspect` effect asks for new ones, and for the traffic test of the
-// step `testsFor`. With `renews`, a reading or test that is already in progress is enough.
+// Decides when the hosts of a step are read, and for how long a reading is valid.
 
 /** The maximum age of the check context with which a step may start, in ms. */
 export const maxContextAge: Millis = 10_000;

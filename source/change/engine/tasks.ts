@@ -9,8 +9,7 @@ import { isLeftOut } from './absence.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-update.ts';
 
-// Turns the steps of a run (a change in progress) into the shorter list that the operator sees: steps with nothing
-// to do are hidden, and the rest are grouped into numbered tasks. `buildTasks` is the entry point.
+// Turns the steps of a run into the numbered tasks that the operator sees, without those that have nothing to do.
 
 /**
  * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a

@@ -8,10 +8,11 @@ import type { CheckContext } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { type AwaitedResult, acceptedText, needsNoAnswer } from '../checks/result.ts';
 import { waiveAwaited } from '../decisions.ts';
-import { buildConfirmation } from '../describe/question.ts';
+import { buildConfirmation, questionText } from '../describe/question.ts';
 import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
+import { withQuestionAhead } from './ask-ahead.ts';
 import { withLaterTurns, wordToType } from './confirmed-steps.ts';
 import { applyDetourOutcome, withTakeBackFirst } from './detour.ts';
 import { evaluateStep } from './evaluate-step.ts';
@@ -28,12 +29,14 @@ import type { EventOf, LockState, Run, RunEffect, RunEvent } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import {
   allSteps,
+  askedRun,
   currentStep,
   decisionEffect,
   endAfter,
   endRun,
   journalEffect,
   type RunUpdate,
+  verifyingSince,
   withEffects,
   withPhase,
 } from './run-update.ts';
@@ -52,11 +55,7 @@ import { applyOwnOutcome, recheckUncertain, verifyStep } from './verify.ts';
 import { isSameApplication, withObservations } from './waiting.ts';
 import { watchEffects } from './watched-hosts.ts';
 
-// The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,
-// with the current step. The check context holds the latest readings of the hosts.
-
-/** Returns the update for an event that changes nothing. */
-const ignoreEvent = (run: Run): RunUpdate => withEffects(run);
+// The state machine of a run. `transition`, at the end, hands each event to its handler, with the current step.
 
 const giveUp = (run: Run, now: Millis): RunUpdate => endRun({ ...run, isGivenUp: true }, now, 'paused');
 
@@ -75,17 +74,12 @@ const passOverIfAbsent = (run: Run, step: Step, context: CheckContext, now: Mill
 
 /** Stores a new check context, unless it is older than the last one, and evaluates the current step with it. */
 const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): RunUpdate => {
-  if (before.context !== null && given.now < before.context.now) return ignoreEvent(before);
+  if (before.context !== null && given.now < before.context.now) return withEffects(before);
   const sinceLastContext = before.context === null ? 0 : given.now - before.context.now;
   const wasSkipped = (id: string) =>
     before.phases[allSteps(before).findIndex((one) => one.id === id)]?.phase === 'skipped';
-  const context = {
-    ...given,
-    saved: before.saved,
-    doneByHand: before.doneByHand,
-    wasSkipped,
-    isRetry: before.sent.has(step.id),
-  };
+  const { saved, doneByHand, sent } = before;
+  const context = { ...given, saved, doneByHand, wasSkipped, isRetry: sent.has(step.id) };
   const run = { ...before, context };
   const phase = run.phases[run.at];
   if (phase?.phase === 'checking' && phase.leaving) {
@@ -111,33 +105,46 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
   }
 };
 
-/** Starts a ready step if the confirmation matches what is shown, the lock is held, and the readings are fresh. */
-const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Millis): RunUpdate => {
-  const phase = run.phases[run.at];
-  if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return ignoreEvent(run);
-  if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
-    return ignoreEvent(run);
+/**
+ * Takes a confirmation that matches what is shown. Its step starts if the lock is held and the readings are fresh. The
+ * answer to a question that was asked ahead waits for its step.
+ */
+const onConfirmed = (run: Run, event: EventOf<'confirmed'>, now: Millis): RunUpdate => {
+  const asked = askedRun(run);
+  const [step, phase, { context }] = [currentStep(asked), asked.phases[asked.at], asked];
+  if (!step || phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId)
+    return withEffects(run);
   const word = wordToType(run, step);
-  if (word !== undefined && event.typed !== word) return ignoreEvent(run);
+  if (run.lock.kind !== 'held' || context === null || (word !== undefined && event.typed !== word))
+    return withEffects(run);
+  // One confirmation can cover more steps: the step's whole group (`event.group`), or also the steps of all later
+  // peers in a rolling change (`event.rest`).
+  const shown = event.rest ? withLaterTurns(asked, step, phase.shown, context) : phase.shown;
+  // A job can't be confirmed in part.
+  const isWhole = event.group || event.rest || restOfJob(allSteps(asked), step).length > 0;
+  const confirmedGroup = isWhole ? shown : null;
+  const confirmed = buildConfirmation(asked, step, phase, confirmedGroup);
+  const answer = { step: step.id, at: now, shown: phase.shown, confirmedGroup, confirmed };
+  if (run.ahead)
+    return withEffects({
+      ...run,
+      ahead: undefined,
+      answer: { ...answer, question: questionText(asked, phase) },
+    });
+  if (now - context.now > maxContextAge) return withEffects(run);
   // If any reading is too old, ignore the confirmation and read again. `waitFactor` allows more time for slow hosts.
   const renewals = renewReadingsEffects(
     step,
-    { ...run.context, now },
+    { ...context, now },
     phase.since,
-    maxReadingAge * waitFactor(run.context.view),
+    maxReadingAge * waitFactor(context.view),
   );
   if (renewals.length > 0) return [run, renewals];
-  // One confirmation can cover more steps: the step's whole group (`event.group`), or also the steps of all later
-  // peers in a rolling change (`event.rest`).
-  const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
-  // A job can't be confirmed in part.
-  const isWhole = event.group || event.rest || restOfJob(allSteps(run), step).length > 0;
-  const confirmedGroup = isWhole ? shown : null;
-  const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
-  if (step.rechecksAfterAnswer) {
-    const answer = { shown: phase.shown, confirmedGroup, confirmed };
-    return withEffects(withPhase(run, { phase: 'checking', since: now, answer }), readHostsEffect(step));
-  }
+  if (step.rechecksAfterAnswer)
+    return withEffects(
+      withPhase({ ...run, answer }, { phase: 'checking', since: now }),
+      readHostsEffect(step),
+    );
   const typedWord = step.action.kind === 'human' ? word : run.typedWord;
   return executeStep({ ...run, confirmedGroup, typedWord }, step, now, phase, { confirmed });
 };
@@ -145,7 +152,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
 /** Handles the end of the running command, and ends the run if the lock is lost. Outcomes of other attempts are ignored. */
 function onOutcome(run: Run, step: Step, event: EventOf<'outcome'>, now: Millis): RunUpdate {
   const phase = run.phases[run.at];
-  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return ignoreEvent(run);
+  if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
   const update = phase.detour
     ? applyDetourOutcome(run, step, phase.detour, event.ofHosts ?? [], now)
     : applyOwnOutcome(run, step, event, phase.since, now);
@@ -163,7 +170,7 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const phase = run.phases[run.at];
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((result) => result.check === check && result.level === 'warn');
-  if (warning === undefined || run.context === null) return ignoreEvent(run);
+  if (warning === undefined || run.context === null) return withEffects(run);
   // A warning about a file's content is also stored by that content, so that it is accepted for all hosts that get it.
   const { about: fileContent } = warning;
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
@@ -175,31 +182,26 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
 /** Overrides a failed check that isn't mandatory. The operator must give a reason and type the cluster's name. */
 const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
-  if (phase?.phase !== 'blocked' || run.context === null) return ignoreEvent(run);
+  if (phase?.phase !== 'blocked' || run.context === null) return withEffects(run);
   const { check } = event;
   const found = phase.checks.find((result) => result.check === check);
   const reason = event.reason.trim();
   if (found === undefined || found.mandatory || needsNoAnswer(found) || found.level === 'warn')
-    return ignoreEvent(run);
-  if (reason === '' || event.typed !== overrideWord(run.context.view.cluster)) return ignoreEvent(run);
+    return withEffects(run);
+  if (reason === '' || event.typed !== overrideWord(run.context.view.cluster)) return withEffects(run);
   const overridden = new Map(run.overridden).set(stepCheckKey(step, check), { ...found, reason });
-  return logAndRecheck(
-    { ...run, overridden },
-    step,
-    journalEffect({ kind: 'override', step: step.id, check, reason }),
-    now,
-  );
+  return logAndRecheck({ ...run, overridden }, step, decisionEffect(step, check, reason, 'override'), now);
 };
 
 /** Skips an optional step, with the rest of its group where possible. The operator must give a reason. */
 const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
   const reason = given.trim();
-  if (reason === '' || run.context === null || run.lock.kind !== 'held') return ignoreEvent(run);
-  if (optionalReason(step, run.context) === null) return ignoreEvent(run);
+  if (reason === '' || run.context === null || run.lock.kind !== 'held') return withEffects(run);
+  if (optionalReason(step, run.context) === null) return withEffects(run);
   // A manual step may be skipped while it is waited for: nothing was sent.
   const isVerifyingCommand = phase === 'verifying' && step.action.kind !== 'human';
-  if (phase === 'running' || isVerifyingCommand) return ignoreEvent(run);
+  if (phase === 'running' || isVerifyingCommand) return withEffects(run);
   const skipping = new Map(stepsSkippedTogether(run, step).map(({ id }) => [id, reason]));
   return skipStep({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
 };
@@ -207,14 +209,12 @@ const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => 
 /** Records the decision to go on without some hosts, and judges the current step without them. */
 const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], now: Millis): RunUpdate => {
   const inTheWay = hostsInTheWay(before);
-  if (hosts.length === 0 || !hosts.every((id) => inTheWay.includes(id))) return ignoreEvent(before);
+  if (hosts.length === 0 || !hosts.every((id) => inTheWay.includes(id))) return withEffects(before);
   const decided = withoutHosts(before, hosts);
   const phase = before.phases[before.at];
   // The wait for the result begins anew, since it may have failed only for lack of these hosts.
   const waitsAgain = phase?.phase === 'verifying' || (phase?.phase === 'failed' && phase.changed === 'maybe');
-  const run = waitsAgain
-    ? withPhase(decided, { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null })
-    : decided;
+  const run = waitsAgain ? withPhase(decided, verifyingSince(now)) : decided;
   const reason = msg`${hostsWithVerb(hosts, 'does', 'do')} not answer. A person decided to go on without ${hosts.length === 1 ? 'it' : 'them'}.`;
   const entry = decisionEffect(step, `absent:${hosts.join(',')}`, reason);
   // A step that any peer can take, such as the first prime, is now built for another host.
@@ -233,14 +233,9 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
   const held = heldHosts(before).filter(({ result }) => isChosen(result));
   const results =
     held.length > 0 ? held.map(({ result }) => result) : waivableResults(before).filter(isChosen);
-  if (results.length === 0 || before.lock.kind !== 'held') return ignoreEvent(before);
-  const saved = {
-    ...before.saved,
-    ...waiveAwaited(
-      before.saved,
-      results.map(({ awaited }) => awaited),
-    ),
-  };
+  if (results.length === 0 || before.lock.kind !== 'held') return withEffects(before);
+  const waived = results.map(({ awaited }) => awaited);
+  const saved = { ...before.saved, ...waiveAwaited(before.saved, waived) };
   const run = { ...before, saved, confirmedGroup: null, waivedAt: [...(before.waivedAt ?? []), step.id] };
   const them = results.length === 1 ? 'it' : 'them';
   const decision = held.length > 0 ? `put ${them} back anyway` : `go on without ${them}`;
@@ -258,22 +253,19 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
 /** Enters a failed or uncertain step anew. Any other step that isn't running only has its hosts read again. */
 const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
-  if (phase === 'running') return ignoreEvent(run);
+  if (phase === 'running') return withEffects(run);
   const wayBack = phase === 'blocked' && run.lock.kind === 'held' ? returnFromFallback(run, step, now) : null;
   if (wayBack) return wayBack;
   if (phase !== 'failed' && phase !== 'uncertain') return withEffects(run, readHostsEffect(step));
-  return run.lock.kind === 'held' ? enterStep({ ...run, confirmedGroup: null }, now) : ignoreEvent(run);
+  return run.lock.kind === 'held' ? enterStep({ ...run, confirmedGroup: null }, now) : withEffects(run);
 };
 
 /** Applies a new state of the lock. A lost lock ends the run. */
 const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate => {
-  if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return ignoreEvent(run);
+  if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return withEffects(run);
   const dated = lock.kind === 'suspended' ? { ...lock, since: now } : lock;
-  const withNewLock = {
-    ...run,
-    lock: dated,
-    confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null,
-  };
+  const confirmedGroup = lock.kind === 'held' ? run.confirmedGroup : null;
+  const withNewLock = { ...run, lock: dated, confirmedGroup };
   const entry = journalEffect({ kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' });
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
@@ -283,19 +275,15 @@ const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate =
 
 const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
   const step = currentStep(run);
-  if (run.ended !== null || step === undefined) return ignoreEvent(run);
+  if (run.ended !== null || step === undefined) return withEffects(run);
   switch (event.kind) {
     case 'context': {
       const observed = withObservedMisses(withObservations(run, event.context), event.context);
-      return onContext(
-        withJointOutageEnded(observed, event.context),
-        currentStep(observed) ?? step,
-        event.context,
-        now,
-      );
+      const dated = withJointOutageEnded(observed, event.context);
+      return onContext(dated, currentStep(dated) ?? step, event.context, now);
     }
     case 'confirmed':
-      return onConfirmed(run, step, event, now);
+      return onConfirmed(run, event, now);
     case 'outcome':
       return onOutcome(run, step, event, now);
     case 'host-ended':
@@ -321,9 +309,9 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
     case 'waive':
       return onWaive(run, step, event, now);
     case 'give-up':
-      return canGiveUp(run) ? giveUp(run, now) : ignoreEvent(run);
+      return canGiveUp(run) ? giveUp(run, now) : withEffects(run);
     case 'roll-back':
-      return canRollBack(run) ? startRollback(run, step, now) : ignoreEvent(run);
+      return canRollBack(run) ? startRollback(run, step, now) : withEffects(run);
     case 'progress': {
       const phase = run.phases[run.at];
       const isCurrent = phase?.phase === 'running' && phase.attempt === event.attempt;
@@ -340,5 +328,6 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
  */
 export function transition(before: Run, event: RunEvent, now: Millis): RunUpdate {
   const run = withStalePreparations(before, now);
-  return withTakeBackFirst(run, event, applyEvent(run, event, now), now);
+  const [after, effects] = withTakeBackFirst(run, event, applyEvent(run, event, now), now);
+  return [withQuestionAhead(after, now), effects];
 }

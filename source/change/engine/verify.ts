@@ -16,6 +16,7 @@ import {
   runPostconditions,
   type Step,
   stableTime,
+  startsWeave,
   trafficOf,
 } from '../steps/step.ts';
 import { isOnlyRetryLeft, withMissedRestart } from './missed-restart.ts';
@@ -28,6 +29,7 @@ import {
   currentStep,
   journalEffect,
   type RunUpdate,
+  verifyingSince,
   withEffects,
   withPhase,
 } from './run-update.ts';
@@ -43,9 +45,6 @@ import {
 
 // What happens to a step after its command was sent: `applyOutcome` judges how the command ended, and then `verifyStep`
 // watches the step's postconditions. If nobody knows whether the command worked, `recheckUncertain` watches them.
-// Each function returns the next state of the run, with effects for the caller to perform, such as reading hosts.
-// A `context` is the latest state of the hosts, against which checks run.
-// The fence is a wrapper on the host that runs a command only while the cluster's lock there is ours.
 
 /** Returns the error of a command. Weave 2.9.0 prints its errors on standard output. */
 const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string =>
@@ -160,17 +159,11 @@ export const applyOutcome = (
   const noEffectReason = hasSucceeded ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
   if (noEffectReason) return markStepFailed(run, step, now, { why: noEffectReason, changed: 'maybe' });
   // The postconditions decide even after an error. But then the operator must confirm the later steps again.
-  return withEffects(
-    withPhase(hasSucceeded ? run : withoutConfirmation(run), {
-      phase: 'verifying',
-      since: now,
-      began: sentAt,
-      outcome,
-      checks: [],
-      heldSince: null,
-    }),
-    { kind: 'inspect', hosts: hostsToVerify(step) },
+  const verifying = withPhase(
+    hasSucceeded ? run : withoutConfirmation(run),
+    verifyingSince(now, outcome, sentAt),
   );
+  return withEffects(verifying, { kind: 'inspect', hosts: hostsToVerify(step) });
 };
 
 /** Describes how a step's action ended, as the start of a sentence. */
@@ -199,13 +192,13 @@ const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Mi
 
 /**
  * Returns the effect that begins the next traffic test ahead of its step, to save time. There is none unless `step`
- * starts weave on the one host to be tested, or resets one that leaves, and the testing step may reuse an earlier result.
+ * starts weave on the hosts to be tested, or resets one that leaves, and the testing step may reuse an earlier result.
  */
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   const nextTestStep = allSteps(run).slice(run.at).find(trafficOf);
   const test = nextTestStep && trafficOf(nextTestStep);
   const effect = commandOf(step)?.weave;
-  const hasJoined = effect === 'starts' && test?.only === step.on;
+  const hasJoined = startsWeave(step) && (test?.only ?? null) === step.on;
   const hasLeft = effect === 'resets' && test?.only === undefined && !test?.hosts.includes(step.on ?? '');
   if (!test?.mayReuse || !(hasJoined || hasLeft)) return [];
   // Read no hosts, only test. With `renews`, a test that is already in progress is not repeated.
@@ -231,10 +224,7 @@ function finishOnceStable(
   const passingSince = hasLongGap ? now : (phase.heldSince ?? now);
   const remaining = passingSince + stableTime(step, context) - now;
   const isStable = remaining <= 0;
-  if (isStable && run.lock.kind === 'held') {
-    const wasAlreadyDone = false;
-    return markStepVerified(run, step, context, wasAlreadyDone, phase.checks);
-  }
+  if (isStable && run.lock.kind === 'held') return markStepVerified(run, step, context, false, phase.checks);
   const watching = withPhase(run, { ...phase, heldSince: passingSince });
   if (startsWaiting && !isStable) {
     const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
@@ -319,7 +309,6 @@ export const recheckUncertain = (
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];
   // The step is not done yet: the postconditions must keep passing for its stable time.
-  const { now } = context;
-  const phaseNow = { phase: 'verifying', since: now, outcome: null, checks, heldSince: now } as const;
+  const phaseNow = { ...verifyingSince(context.now), checks, heldSince: context.now };
   return withEffects(withPhase(run, phaseNow), readHostsEffect(step));
 };

@@ -13,7 +13,6 @@ import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeEnded } from '../applications/ended.ts';
 import { describeMissingApplications } from '../applications/problems.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { loggedJointOutagesOf } from '../engine/joint-outage.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
@@ -37,7 +36,7 @@ import { changedNotes, downtimeFields } from './deltas.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames, loggedOutages } from './log-reader.ts';
 import { describeNextSteps, describePausedDebts, leftOutSubjects } from './next-steps.ts';
-import { currentOutages } from './outages.ts';
+import { currentOutages, loggedJointOutagesOf } from './outages.ts';
 import { wholeUndo } from './outcome.ts';
 
 // Builds the entries of a change's log. An entry has each message twice: as text, and as structured data in `parts`.

@@ -1,6 +1,6 @@
 import { findMoves } from '../../cluster/members/moves.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import type { LoggedOutage } from '../../journal/outage.ts';
+import type { LoggedJointOutage, LoggedOutage } from '../../journal/outage.ts';
 import { payDebtLine } from '../../remote/hooks.ts';
 import { typedSystemctl, unitStart } from '../../remote/unit.ts';
 import { expectedUnits } from '../applications/baseline.ts';
@@ -54,3 +54,11 @@ export function currentOutages(run: Run): readonly LoggedOutage[] {
     };
   });
 }
+
+export const loggedJointOutagesOf = ({ jointOutages = [] }: Run): readonly LoggedJointOutage[] =>
+  jointOutages.map(({ hosts, isWholeSite, atMost, since, until }) => ({
+    hosts,
+    isWholeSite,
+    announced: atMost / 1000,
+    seconds: until === undefined ? null : Math.ceil((until - since) / 1000),
+  }));

@@ -7,7 +7,7 @@ import { withReadyHookAfter } from '../hooks/ready.ts';
 import { plannedHosts } from '../hooks/state.ts';
 import { alsoChecking, alsoReading } from '../steps/builders.ts';
 import { FINAL_CHECK_ID, type Step } from '../steps/step.ts';
-import { type ChangeScope, type ChecklistItem, isRestart, isStep, wipedHosts } from '../steps/turn.ts';
+import { type ChangeScope, type ChecklistItem, isRestart, isStep } from '../steps/turn.ts';
 import { withFinalTest } from './final-test.ts';
 import { stepsInLockstep, stepsOfTurn } from './order.ts';
 import { withBaselineTest } from './proof.ts';
@@ -29,7 +29,7 @@ function finalCheckOf(declared: Step, scope: Scope): Step {
   let step = withRestoreReads(declared, scope);
   step = alsoReading(step, readsOn(plannedHosts(saved, 'after-start')));
   // After the removal of the last peer, there is no traffic to test.
-  if (traffic.after.length > 0) step = withFinalTest(step, traffic, wipedHosts(turns));
+  if (traffic.after.length > 0) step = withFinalTest(step, traffic, turns);
   const lastRestart = turns.findLast(isRestart);
   return lastRestart ? withReadyHookAfter(withWaitForApplications(step, site), lastRestart, scope) : step;
 }

@@ -23,6 +23,7 @@ import { warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { changeState, endState, type SavedState } from '../saved-state.ts';
 import { alsoSaving } from '../steps/builders.ts';
 import type { Step } from '../steps/step.ts';
+import { type Turn, wipedHosts } from '../steps/turn.ts';
 import type { TrafficScope } from './scope.ts';
 
 // The traffic test of the final check, and what it leaves on record.
@@ -119,9 +120,10 @@ function captureRemainingProblems(
 }
 
 /** Makes the final check test all traffic, and save what is still wrong then. */
-export const withFinalTest = (final: Step, scope: TrafficScope, resetHosts: readonly HostAddress[]): Step => {
-  const { after, changesMembers } = scope;
-  const traffic = { hosts: after, mayReuse: changesMembers, isFinal: true } as const;
+export const withFinalTest = (final: Step, scope: TrafficScope, turns: readonly Turn[]): Step => {
+  const resetHosts = wipedHosts(turns);
+  // A turn ends with a test of its own. Without one, the last test is from before the change, and proves nothing.
+  const traffic = { hosts: scope.after, mayReuse: turns.length > 0, isFinal: true } as const;
   const action = { kind: 'check-only', traffic } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
   return alsoSaving({ ...final, action, preconditions }, (context) =>

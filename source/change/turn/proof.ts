@@ -54,22 +54,21 @@ const trafficTestStep = (
   id: HostAddress,
   start: Step,
   laterSteps: readonly Step[],
-  { after, joining }: TrafficScope,
+  { after }: TrafficScope,
 ): Step => {
   const next = laterSteps.find(({ prepares }) => !prepares);
-  const forNewPeer = joining.includes(id)
-    ? {
-        // A new peer has no containers to wait for, so a test that began during its start is good enough.
-        mayReuse: true,
-        // If traffic won't change any more, test all pairs now, so that the final check can reuse the result.
-        withOtherPairs: laterSteps.every(leavesTrafficAlone),
-      }
-    : {};
+  // If traffic won't change any more, test all pairs now, so that the final check can reuse the result.
+  const traffic = {
+    hosts: after,
+    only: id,
+    mayReuse: true,
+    withOtherPairs: laterSteps.every(leavesTrafficAlone),
+  };
   return checkStep({
     id: `traffic:${id}`,
     title: msg`Test traffic of ${hostRef(id)}`,
     why: 'Its traffic must be at least as good as before, and its containers back.',
-    action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
+    action: { kind: 'check-only', traffic },
     preconditions: [trafficAsBefore, warnOfNewFallbacks],
     saveState: (context) => captureOldFaults(context, id),
     // A test changes nothing. So if the change can safely be given up before the next step, it can be here, too.

@@ -10,8 +10,6 @@ export type TrafficScope = {
   readonly after: readonly HostAddress[];
   /** The hosts that the change adds to a running cluster. */
   readonly joining: readonly HostAddress[];
-  /** Whether it adds or removes hosts, and so leaves weave on the others running. */
-  readonly changesMembers: boolean;
 };
 
 /** All that the parts of a turn are built from. `beside` has all turns of its lockstep, if it is in one. */

@@ -2,6 +2,7 @@ import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { hasNoNewCause } from '../../change/checks/result.ts';
 import { describeInterruption } from '../../change/describe/joint-outage.ts';
 import type { ChangeAction } from '../../change/describe/panel.ts';
+import { skipReason } from '../../change/describe/skip-reason.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';
 import { describeGivingUp, describeGoingOn, describeMoving } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
@@ -9,7 +10,8 @@ import { wordToType } from '../../change/engine/confirmed-steps.ts';
 import { slowHosts } from '../../change/engine/joint-outage.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
+import { askedRun, currentStep } from '../../change/engine/run-update.ts';
+import { stepsSkippedTogether } from '../../change/engine/step-groups.ts';
 import { canGiveUp, hasChangedNothing } from '../../change/engine/stop-rules.ts';
 import { stepsTitle } from '../../change/engine/tasks.ts';
 import { renderForRun, withFullNames } from '../../change/engine/titles.ts';
@@ -53,7 +55,8 @@ import {
 const scopeFields = { step: {}, group: { group: true }, rest: { rest: true } } as const;
 
 /** Confirms the current question. If its step demands a typed word, asks for that first. */
-const confirm = (current: StepKeyContext, scope: keyof typeof scopeFields) => {
+const confirm = (given: StepKeyContext, scope: keyof typeof scopeFields) => {
+  const current = { ...given, step: currentStep(askedRun(given.snapshot.run)) ?? given.step };
   const { ui, snapshot, step } = current;
   const confirmationId = pendingConfirmationId(snapshot);
   if (confirmationId === null) return;

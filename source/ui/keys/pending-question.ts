@@ -1,5 +1,6 @@
 import type { Panel } from '../../change/describe/panel.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
+import { askedRun, currentStep } from '../../change/engine/run-update.ts';
 import type { Step } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
@@ -9,9 +10,10 @@ import type { Ui } from './key-binding.ts';
 
 export const screenChangedNotice = 'The screen changed. Read it again: nothing was done.';
 
-/** Returns the id of the confirmation that the current step waits for, or null if it waits for none. */
+/** Returns the id of the confirmation that the change waits for, or null if it waits for none. */
 export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
-  const phase = run.phases[run.at];
+  const { phases, at } = askedRun(run);
+  const phase = phases[at];
   return phase?.phase === 'ready' ? phase.confirmationId : null;
 };
 
@@ -55,7 +57,9 @@ export const sendIfStillCurrent = (
   isStillValid = (_: ChangeState) => true,
 ) => {
   const snapshot = change.snapshot();
-  const isStepOver = snapshot.run.ended !== null || snapshot.steps[snapshot.run.at]?.id !== step.id;
+  const { run } = snapshot;
+  const isStepOver =
+    run.ended !== null || currentStep(event.kind === 'confirmed' ? askedRun(run) : run)?.id !== step.id;
   if (isStepOver || !isStillValid(snapshot)) return ui.say(screenChangedNotice);
   change.send(event);
   // A confirmation that is still pending was not accepted: the readings were too old, and are being renewed.

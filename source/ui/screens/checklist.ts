@@ -5,6 +5,7 @@ import { type HostTurn, hostTurns, WORK_STATES } from '../../change/describe/pat
 import { unpassedNote } from '../../change/describe/task-outcome.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
+import { askedRun } from '../../change/engine/run-update.ts';
 import {
   buildTasks,
   type Task,
@@ -275,7 +276,12 @@ export function taskLine(model: ChangeState, columns: number): Line {
   const run = withPlannedState(model.run);
   const tasks = buildTasks(run);
   const turns = hostTurns(model.run, model.now);
-  const place = turns.length > 0 ? hostPosition(turns) : formatStepPosition(taskPosition(tasks, run.at));
+  // The number is that of the question, which may be ahead of the marks.
+  const asked = askedRun(model.run);
+  const place =
+    turns.length > 0
+      ? hostPosition(hostTurns(asked, model.now))
+      : formatStepPosition(taskPosition(tasks, asked.at));
   const position = run.ended?.how === 'finished' ? '' : place;
   const withTitle = (title: string): Line => [
     span(title, 'strong'),

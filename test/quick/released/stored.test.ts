@@ -74,6 +74,17 @@ describe('an unfinished change', () => {
     expect(procedure.steps(run.saved)[run.at]?.id).toBe(step);
   });
 
+  it.each([
+    ['only its drain was sent', {}, 'earlier'],
+    ['its stop has noted an outage', { outages: [`${h2} 6 - open stop abc`] }, 'this'],
+  ])('a restart that was killed counts as sent only after the drain: %s', (_, notes, sent) => {
+    const stored = JSON.parse(text('unfinished', '0.10.0-killed-in-drain', 'lock.json'));
+    const step = { ...stored.step, notes: { ...stored.step.notes, ...notes } };
+    expect(parseLockRecord(JSON.stringify({ ...stored, step }))).toMatchObject({
+      record: { step: { id: 'stop', sent } },
+    });
+  });
+
   const withShop = ['db-2 attach 10.36.0.1/12', 'shop-2 proxy 10.36.0.2/12', 'web-2 proxy 10.36.0.0/12'];
   it.each([
     ['0.4.0-restart', ['db-2 attach 10.36.0.1/12', 'web-2 proxy 10.36.0.0/12']],

@@ -1,6 +1,7 @@
 import { applicationsInTheWay } from '../../../source/change/describe/waiting.ts';
 import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
+import { currentStep } from '../../../source/change/engine/run-update.ts';
 import { maintenanceOf, optionalReason, stopsWeave } from '../../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import { textOf } from '../../support/plans/messages.ts';
@@ -39,6 +40,11 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
   await seat.untilEnded(() => {
     const { run, step, phase } = seat.screen();
     if (!step || !phase || run.ended) return;
+    if (run.ahead && readingTime === 0) {
+      const next = currentStep(run.ahead);
+      if (next?.on && stopsWeave(next)) confirmedHook = afterStartOf(addressOf(next.on));
+      return seat.confirmEarly();
+    }
     const work = maintenanceOf(step);
     if (phase.phase === 'ready' && work) {
       if (worked.has(step.id)) return;

@@ -196,6 +196,14 @@ export const changes = {
       yes,
       (one) => one.ends(),
       (one) => one.pass(4),
+      (one) => one.send({ kind: 'confirmed', confirmationId: one.snapshot().run.lastNumber, group: true }),
+    ),
+  'asked-ahead': () =>
+    then(
+      removing().until('reset', 'ready'),
+      yes,
+      (one) => one.ends(),
+      (one) => one.pass(4),
     ),
   failed: () =>
     then(adding().until(list, 'ready'), yes, (one) => one.ends(ended(65, 'the file was changed meanwhile'))),
@@ -299,6 +307,7 @@ export const screens: Readonly<Record<string, () => Shown>> = {
   }),
   running: during('running'),
   verifying: during('verifying'),
+  'asked-ahead': during('asked-ahead'),
   failed: during('failed'),
   'failed-maybe': during('failed-maybe'),
   unknown: during('unknown'),

@@ -261,6 +261,7 @@ export const failedAsBefore = (saved: SavedState, id: HostAddress): boolean =>
 /** Notes whether the test of a host, which has no new fault, still shows an old one. */
 export function captureOldFaults(context: CheckContext, id: HostAddress): SavedState {
   const test = context.traffic && withoutContainerFaults(context.traffic.test, () => true);
-  if (!test || describeTrafficFaults(test, context).length === 0) return {};
+  const pairs = test?.pairs.filter(({ from, to }) => from === id || to === id) ?? [];
+  if (!test || describeTrafficFaults({ ...test, pairs }, context).length === 0) return {};
   return oldFaultState.write({ hosts: [...(oldFaultState.read(context.saved).hosts ?? []), id] });
 }

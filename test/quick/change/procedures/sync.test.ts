@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
+import { skipReason } from '../../../../source/change/describe/skip-reason.ts';
 import { plannedState } from '../../../../source/change/engine/open-run.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/preconditions.ts';
-import { skipReason } from '../../../../source/change/engine/step-groups.ts';
 import { isAlreadyDone, optionalReason, stepDiff, stepUndo } from '../../../../source/change/steps/step.ts';
 import { commandLine } from '../../../../source/remote/command.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
