@@ -38,6 +38,9 @@ export const localFiles: readonly Definition[] = [
 /** The files that changes leave on the peers. */
 export const peerFiles: readonly Definition[] = [
   [`${hostDefaults.stateDir}/lock.json`, 'The lock record, which says who is making which change.'],
+  [`${hostDefaults.stateDir}/lock.before`, 'The record that the last takeover replaced.'],
+  [`${hostDefaults.stateDir}/lock.running`, 'It is locked while a command of a change runs.'],
+  [`${hostDefaults.stateDir}/lock.guard`, 'It is locked while the record is replaced.'],
   [
     `${hostDefaults.stateDir}/lock.log`,
     'The audit log, with a line for each time that the lock was taken or released.',
@@ -47,6 +50,10 @@ export const peerFiles: readonly Definition[] = [
     'The units that the last stop of weave took down, and whether they were started again.',
   ],
   [
+    `${hostDefaults.stateDir}/applications`,
+    "The host's applications, if the lock record has no room for them.",
+  ],
+  [
     `${hostDefaults.stateDir}/added`,
     'The added names and exposed addresses that weave has yet to get back after a stop.',
   ],
@@ -54,6 +61,8 @@ export const peerFiles: readonly Definition[] = [
     `${hostDefaults.stateDir}/job`,
     'The times, exit codes and last output of the last restart that the host ran by itself.',
   ],
+  [`${hostDefaults.stateDir}/job.output`, 'The output of that restart, while it runs.'],
+  [`${hostDefaults.stateDir}/drained`, 'The change that has drained the host.'],
   [
     `${hostDefaults.stateDir}/after-start-owed`,
     'It is there while the host owes its hook `after-start`. Every user of the host can see that.',
@@ -61,6 +70,9 @@ export const peerFiles: readonly Definition[] = [
   [`${hostDefaults.stateDir}/NAME.log`, 'The unfiltered output of the last run of the hook NAME.'],
   [`${hostDefaults.stateDir}/reclaimed`, 'The marks of peers that were removed as dead.'],
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
+  [`${hostDefaults.runtimeDir}/holder`, 'The process that last held that file.'],
+  [`${hostDefaults.runtimeDir}/written`, 'The number of its last write of the record.'],
+  ['/run/lock/weave-console.lock', 'It is locked too, to keep out consoles that use lock format 1.'],
   [
     `${hostDefaults.runtimeDir}.notice`,
     'The kind and the start of the running change, or that one is unfinished. Every user of the host can read it.',
