@@ -41,8 +41,7 @@ function openHost() {
     esac`,
     docker: `answer() { echo $1 >>{}/asked; grep . {}/$1; }
     case "$*" in
-      version*Arch*) grep . {}/architecture ;;
-      version*) answer version ;;
+      version*) answer version && cat {}/architecture ;;
       'image inspect'*) cat {}/image ;;
       *HostConfig.Dns*) answer servers ;;
       images*) cat {}/images ;;
