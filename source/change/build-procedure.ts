@@ -216,7 +216,10 @@ export const buildProcedure = (
   const readHost: Procedure['readHost'] = (host, position = {}) => {
     const { at: stepIndex = 0, saved = initialState } = position;
     const config = requireHost(hosts, host);
-    const ofStep = probeOptionsFor(steps(saved), host, stepIndex, position);
+    const ofStep = {
+      ...probeOptionsFor(steps(saved), host, stepIndex, position),
+      mayBorrow: position.mayBorrow,
+    };
     const options = position.isWatched
       ? { ...ofStep, files: false, applications: true, job: true, units: expectedUnits(saved, host) }
       : ofStep;

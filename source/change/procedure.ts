@@ -120,6 +120,8 @@ export type ReadPosition = {
   readonly at?: number;
   readonly saved?: SavedState;
   readonly view?: ClusterView;
+  /** Set if the caller has just read what polling reads of the host. */
+  readonly mayBorrow?: boolean;
   /** Set if no trial may run, since trials write. */
   readonly isReadOnly?: boolean;
   /** Set if a person has started the change, whose readings may then load a kernel module. */

@@ -1,6 +1,6 @@
 import { FIELD_LINE } from './probe-fields.ts';
 
-// The one rule by which a reading may use an earlier answer: the host itself says that the answer's stamp is the same.
+// The one rule by which a change's reading may use an earlier answer: the host itself says that the answer's stamp is the same.
 // Age never decides. `scripts/probe/reuse.sh` is the other end.
 
 /** The fields of each part that a host may leave out. */

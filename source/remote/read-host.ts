@@ -49,6 +49,8 @@ export type ProbeOptions = Readonly<Partial<Record<Extra, boolean>>> & {
   readonly files?: boolean;
   /** With `files`: asks only systemd about Docker, because a call in the moment of a stop would start it again. */
   readonly spare?: boolean;
+  /** Leaves out the facts of `host/borrowed-facts.ts`, unless other options add to them. */
+  readonly mayBorrow?: boolean;
   /** May load the kernel modules by which `ss` reads sockets. Only a change that a person has started sets it. */
   readonly modules?: boolean;
   /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
@@ -186,6 +188,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
   );
   // The script tests 16 addresses at a time.
   const addressBatches = Math.ceil(addresses.length / 16);
+  const borrows = options?.mayBorrow && !(options.attached || options.names || options.files);
   return {
     name: options ? 'inspect' : 'probe',
     // The script comes on standard input. As an argument, it would be longer than an SSH packet may be.
@@ -202,6 +205,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
       salt,
       ...(options ? optionArguments(peer, salt, options, addresses) : []),
     ],
+    ...(borrows && { variables: { borrows: 'yes' } }),
     effect: 'reads',
     measuresHost: true,
     timeout: options ? 60_000 + addressBatches * 10_000 + (options.ready ? READY_TIME : 0) : 30_000,
@@ -209,6 +213,9 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     usesSudo: options ? 'explains' : 'tries',
   };
 };
+
+/** Whether this probe leaves out the facts that may be borrowed. */
+export const isBorrowing = ({ variables }: Command<'reads'>): boolean => variables?.borrows !== undefined;
 
 /**
  * Builds the command that prints the last lines that weave's unit logged.

@@ -2,17 +2,21 @@ import { MAX_HOST_BYTES, MAX_LOG_BYTES } from '../base/limits.ts';
 import { memoize } from '../base/memoize.ts';
 import { clean, cleanLines } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
-import type { Clock } from '../base/time.ts';
+import type { Clock, Millis } from '../base/time.ts';
 import type { Procedure, ReadPosition } from '../change/procedure.ts';
 import { requireHost } from '../change/steps/step.ts';
+import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
+import { waitFactor } from '../cluster/slow-hosts.ts';
+import { canLend, withBorrowedFacts } from '../host/borrowed-facts.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
-import type { HostReading } from '../host/host-state.ts';
+import type { HostFacts } from '../host/host-facts.ts';
+import { currentReading, type HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostFacts, readProbeClock } from '../host/read-host-facts.ts';
 import { formatStamps, type KeptParts, stampedParts, withReusedParts } from '../host/reused-facts.ts';
 import type { RemoteShell } from '../ports.ts';
 import { type Command, type Outcome, succeeded } from '../remote/command.ts';
-import { readLogCommand } from '../remote/read-host.ts';
+import { isBorrowing, readLogCommand } from '../remote/read-host.ts';
 import { explainShellError, wantsPassword } from '../remote/shell-errors.ts';
 import type { LogLines } from './model.ts';
 
@@ -24,7 +28,8 @@ async function runProbe(shell: RemoteShell, command: Command<'reads'>): Promise<
   const memory = memoryOf(shell);
   // Another reading may end meanwhile, so the output is completed from what this one was told.
   const { kept } = memory;
-  const told = kept.size > 0 ? { ...command, variables: { known_stamps: formatStamps(kept) } } : command;
+  const variables = { ...command.variables, known_stamps: formatStamps(kept) };
+  const told = kept.size > 0 ? { ...command, variables } : command;
   const outcome = await shell.read(told, { maxBytes: MAX_HOST_BYTES });
   if (outcome.kind !== 'exited') return outcome;
   memory.kept = new Map([...memory.kept, ...stampedParts(outcome.stdout)]);
@@ -112,6 +117,40 @@ export const createHostReader =
     const reading = await readHostAsRoot(shellOf(host), peer, command, clock);
     return { ...reading, at: startedAt };
   };
+
+/** The age up to which a plan borrows from polling, on quick hosts. */
+const maxLendingAge: Millis = 10_000;
+
+/** Returns the facts that polling has read of a host a moment ago, if a plan may borrow from them. */
+function findLender(view: ClusterView, host: HostAddress, now: Millis): HostFacts | null {
+  const state = allHosts(view).find(({ peer }) => peer.address === host);
+  const reading = state && currentReading(state);
+  if (reading?.kind !== 'facts' || now - reading.at > maxLendingAge * waitFactor(view)) return null;
+  return canLend(reading.facts) ? reading.facts : null;
+}
+
+/**
+ * Like `createHostReader`, for a plan that a person will see. Its first reading of a host borrows what polling has just
+ * read. Nothing is decided by such a reading: a change reads all again under its lock.
+ */
+export function createPlanReader(
+  ...parts: Parameters<typeof createHostReader>
+): ReturnType<typeof createHostReader> {
+  const [procedure, , clock] = parts;
+  const read = createHostReader(...parts);
+  const readBefore = new Set<HostAddress>();
+  return async (host, position) => {
+    const view = readBefore.has(host) ? undefined : position?.view;
+    readBefore.add(host);
+    const lender = view && findLender(view, host, clock.now());
+    const borrowing = { ...position, mayBorrow: true };
+    if (!lender || !isBorrowing(procedure.readHost(host, borrowing))) return read(host, position);
+    const reading = await read(host, borrowing);
+    if (reading.kind !== 'facts') return reading;
+    const facts = withBorrowedFacts(reading.facts, lender);
+    return facts ? { ...reading, facts } : read(host, position);
+  };
+}
 
 /** Reads the last lines that weave's unit logged. */
 export const readHostLog = async (shell: RemoteShell, peer: HostConfig, lines: number): Promise<LogLines> => {

@@ -12,7 +12,7 @@ import type { HostAddress, Inventory } from '../../host/inventory.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { addressChangeOf, withAddressChange } from '../../session/change/address-change.ts';
 import type { LockView } from '../../session/change/lock-view.ts';
-import { createHostReader } from '../../session/read-host.ts';
+import { createPlanReader } from '../../session/read-host.ts';
 import { clusterForChange } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { connect, outsideHostReacher, withLastTraffic, withPoll } from '../cluster/connect.ts';
@@ -117,7 +117,7 @@ export const preparePlan = async (
   const chosen = chooseKind(kind, hosts, view);
   const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
-  const readHost = createHostReader(procedure, read, clock);
+  const readHost = createPlanReader(procedure, read, clock);
   const readings = new Map(
     await Promise.all(
       procedure.hosts.map(

@@ -27,7 +27,8 @@
 #
 # Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the
 #            factor for time limits, if the host is known to be slow. $sudo_said and $sudo_allows tell of an earlier
-#            refusal of sudo (remote/command.ts), and $known_stamps of earlier readings (reuse.sh). These come from the files in probe/:
+#            refusal of sudo (remote/command.ts), and $known_stamps of earlier readings (reuse.sh). With $borrows, the
+#            firewall, the bridge and its containers are left out. These come from the files in probe/:
 #              $sudo, $timeout  command prefixes, empty if not needed or not available (common.sh)
 #              $nl, $uid        a newline, and the id of this user (common.sh)
 #              $peers           the arguments of `weave launch` that were found so far (common.sh)
@@ -224,7 +225,7 @@ main() {
   use_unit_settings
   emit_container
   emit_open_files
-  if ! wants files; then emit_firewall & fi
+  if ! wants files && [ -z "${borrows-}" ]; then emit_firewall & fi
   emit_routes
   emit_script_version
   resolve_peers "$peers"
@@ -237,7 +238,7 @@ main() {
   if wants launch || wants starts || has_unit_failed; then emit_ports_in_use; fi
   if ! wants files; then
     emit_shortages
-    emit_bridge
+    if [ -z "${borrows-}" ]; then emit_bridge; else skip_bridge; fi
     if is_for_change || ! is_running; then emit_leftovers; fi
   fi
   emit_tombstones

@@ -3,6 +3,7 @@ import { planContent } from '../../change/review/plan-content.ts';
 import { planDifferences } from '../../change/review/plan-differences.ts';
 import type { PlanDocument } from '../../change/review/plan-schema.ts';
 import { waitUntil } from '../emitter.ts';
+import { createHostReader } from '../read-host.ts';
 import type { ChangeRequest, ChangeServiceParts } from './model.ts';
 import { startPlan } from './start.ts';
 
@@ -18,7 +19,7 @@ export const differencesFromReview = async (
   const procedure = planChange(kind, target, parts.session.snapshot(), params, newHosts);
   // A string says why the change has become impossible.
   if (typeof procedure === 'string') return [procedure];
-  const plan = startPlan(parts, procedure);
+  const plan = startPlan(parts, procedure, createHostReader);
   const context = await waitUntil(plan, () => {
     const { run } = plan.snapshot();
     const isFirstStepChecking = run.phases[0]?.phase === 'checking';

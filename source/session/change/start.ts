@@ -18,7 +18,7 @@ import type { OpenedEntry } from '../../journal/entry.ts';
 import { excludedPeers, type LockRecord } from '../../lock/record.ts';
 import type { Journal } from '../../ports.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
-import { createHostReader } from '../read-host.ts';
+import { createHostReader, createPlanReader } from '../read-host.ts';
 import { createTrafficTester } from '../traffic/test-traffic.ts';
 import { runEffects } from './effect-runner.ts';
 import { type ActiveChange, type ChangeServiceParts, type ChangeState, refuse } from './model.ts';
@@ -27,13 +27,14 @@ import { type ActiveChange, type ChangeServiceParts, type ChangeState, refuse } 
 export const startPlan = (
   { session, clock, read }: ChangeServiceParts,
   procedure: Procedure,
+  createReader = createPlanReader,
 ): ActiveChange => {
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   return runEffects(openPlan(procedure, clock.now()), {
     session,
     clock,
     reason: '',
-    readHost: createHostReader(procedure, read, clock),
+    readHost: createReader(procedure, read, clock),
     changing: null,
     onEnded: endPolling,
   });

@@ -4,7 +4,7 @@ import type { HostConfig } from '../../host/inventory.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 
 // A command may ask the hosts several times before its console opens: for the list of peers, and for the host that a
-// name stands for. Each later poller begins with those answers. A plan and a change still read every host themselves.
+// name stands for. Each later poller begins with those answers. A plan and a change still read every host.
 
 /** A poll and a reading of a host that began together. */
 export type FirstAnswers = { readonly poll: PollResult; readonly reading: FactsReading };

@@ -134,6 +134,14 @@ read_containers() {
   [ -n "$state$listed" ] && listing=$(ask_docker ps --format "$RUNNING_FORMAT" -a) && has_listing=yes
 }
 
+# Stands in for emit_bridge if the console borrows its facts from another reading. Other parts still need the listing.
+skip_bridge() {
+  renew_gate
+  read_containers
+  has_data_container=
+  if contains "$listing" " ${container}db \""; then has_data_container=yes; fi
+}
+
 # listed_ids all|running: prints the ids of these containers. Fails without a listing.
 listed_ids() {
   # The status follows the quoted command.
