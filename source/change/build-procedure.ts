@@ -21,14 +21,13 @@ import {
   takesNewHosts,
 } from './procedure.ts';
 import type { SavedState } from './saved-state.ts';
-import { withRequiredHosts } from './steps/builders.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { withObserverCheck } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
 import { startsAfterChange } from './steps/start-after-change.ts';
 import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
-import { hostsOfTurns, mapSteps, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
+import { hostsOfTurns, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 import { stepsOfChecklist } from './turn/checklist.ts';
 import { assertWeaveOnlyInTurns } from './turn/placement.ts';
@@ -149,20 +148,14 @@ function completeChecklist(
   checklist: Checklist,
   hosts: readonly HostConfig[],
   testedHosts: TrafficScope,
-  subjects: readonly HostAddress[],
   runId: string,
 ): Pick<Procedure, 'turns' | 'steps'> {
-  // A change can't do without a host that it is about, as long as a required step there is still to come.
-  const withReliance = (step: Step): Step =>
-    step.on !== null && subjects.includes(step.on) && step.optional === undefined
-      ? withRequiredHosts([step.on], step)
-      : step;
   // There may be hundreds of steps, and every update of the run asks for them.
   const itemsOf = memoize((saved: SavedState) => {
     const { rollback } = checklist;
     const items = (rollback && isRollingBack({ saved }) ? rollback : checklist).steps(saved);
     assertWeaveOnlyInTurns(items, spec);
-    return items.map((item) => mapSteps(item, withReliance));
+    return items;
   });
   const turns = (saved: SavedState) => itemsOf(saved).flatMap(turnsOf);
   const stepsOf = (saved: SavedState) => {
@@ -207,7 +200,7 @@ export const buildProcedure = (
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
   const leftOutObservers = spec.effect === 'restarts-all' ? observers : [];
-  const completed = completeChecklist(spec, checklist, hosts, testedHosts, subjects, runId);
+  const completed = completeChecklist(spec, checklist, hosts, testedHosts, runId);
   // Steps are built on demand. A misplaced one must fail here, and not halfway through a change.
   completed.turns(initialState);
   const steps = withObserverCheck(completed.steps, leftOutObservers);
@@ -237,6 +230,7 @@ export const buildProcedure = (
     leftOutObservers,
     ...(newIds.length > 0 && { newHosts: newIds }),
     hosts,
+    subjects,
     initialState,
     turns: completed.turns,
     steps,

@@ -101,6 +101,8 @@ export type Procedure = Omit<Checklist, 'steps'> &
     readonly steps: (saved: SavedState) => readonly Step[];
     /** The hosts that the command names after the target, if there are any. */
     readonly newHosts?: readonly HostAddress[];
+    /** The hosts that the change is about. */
+    readonly subjects?: readonly HostAddress[];
     /** The observers, if it is a change of all other peers. */
     readonly leftOutObservers?: readonly HostAddress[];
     /** The saved state that a run starts with, including the parameters. */
@@ -110,6 +112,13 @@ export type Procedure = Omit<Checklist, 'steps'> &
     /** Returns the command that reads a host for the step at `position`. */
     readonly readHost: (host: HostAddress, position?: ReadPosition) => Command<'reads'>;
   };
+
+/** Returns the hosts without which a change must end before this step. One that it is about is needed for each required step there. */
+export const requiredHosts = (
+  { subjects = [] }: Procedure,
+  { on, optional, reliesOn = [] }: Step,
+): readonly HostAddress[] =>
+  on !== null && subjects.includes(on) && optional === undefined ? [...reliesOn, on] : reliesOn;
 
 /** The step for which a host is read, by default the pre-check. The view supplies the names and ports of peers. */
 export type ReadPosition = {

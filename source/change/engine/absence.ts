@@ -3,6 +3,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { acceptedAbsentPeers, isSeen, lookUpHost, withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { hostsMissedBy } from '../checks/result.ts';
+import { requiredHosts } from '../procedure.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { commandOf, type Expected, isAlreadyDone, type Step, stepHosts, trafficOf } from '../steps/step.ts';
 import type { Run } from './run.ts';
@@ -131,5 +132,5 @@ export function reliesOnLeftOutHost(run: Run): boolean {
   if (changeState.read(run.saved).leftOutHosts === undefined) return false;
   return allSteps(run)
     .slice(isProvedByOthers(run) ? run.at + 1 : run.at)
-    .some(({ reliesOn = [] }) => reliesOn.some((id) => wasLeftOut(run, id)));
+    .some((step) => requiredHosts(run.procedure, step).some((id) => wasLeftOut(run, id)));
 }

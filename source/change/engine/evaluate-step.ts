@@ -36,14 +36,8 @@ import { confirmationWhileBlocked, waitingResults } from './waiting.ts';
 
 type NotBegun = PhaseOf<'checking' | 'blocked' | 'ready'>;
 
-const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
-  a.length === b.length &&
-  a.every(
-    (result, index) =>
-      result.check === b[index]?.check &&
-      result.level === b[index]?.level &&
-      resultKey(result) === resultKey(b[index]),
-  );
+const resultsKey = (results: readonly CheckRecord[]): string =>
+  JSON.stringify(results.map((result) => [result.check, result.level, resultKey(result)]));
 
 /**
  * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects.
@@ -140,7 +134,7 @@ const startOrAsk = (
   // A question keeps its id while it stays the same, so that it can be answered by whoever is reading or typing.
   const isUnchanged =
     phase.phase === 'ready' &&
-    areSameResults(phase.checks, checks) &&
+    resultsKey(phase.checks) === resultsKey(checks) &&
     isSameCommand(phase.command, next.command) &&
     isSameShown(phase.shown, next.shown);
   if (isUnchanged) return [run, readEffects];

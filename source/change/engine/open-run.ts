@@ -107,34 +107,14 @@ const resumedPhases = (
   });
 };
 
-/** Where an interrupted change stopped, and whether it can go on from there. */
-type ResumePoint = {
-  /** The index of the step that the lock record names; -1 if the procedure has no such step there. */
-  readonly recordedIndex: number;
-  /** Whether the change must go back to the pre-check. */
-  readonly startsAgain: boolean;
-};
-
-const findResumePoint = (steps: readonly Step[], recordedStep: LockStep): ResumePoint => {
-  const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
-  if (recordedIndex < 0) return { recordedIndex, startsAgain: true };
-  // The record names the host to copy files from. A compromised peer could have forged that, so if a copy is still
-  // to come, the pre-check must choose the host again.
-  const hasCopyToCome = steps.slice(recordedIndex).some((step) => commandOf(step)?.file?.isCopy);
-  return { recordedIndex, startsAgain: hasCopyToCome };
-};
-
-/** Removes the choice of the host to copy files from. `write` only supplies the key under which it is stored. */
-const withoutCopySource = (saved: SavedState): SavedState =>
-  withoutFields(saved, changeState.write({ copySource: null }));
-
 /** Returns the steps whose command may have been sent before the change was interrupted. */
 const possiblySentSteps = (
   steps: readonly Step[],
   phases: readonly StepPhase[],
   recordedStep: LockStep,
-  { recordedIndex, startsAgain }: ResumePoint,
+  startsAgain: boolean,
 ): readonly Step[] => {
+  const recordedIndex = steps.findIndex(({ id }) => id === recordedStep.id);
   // A host takes its preparation back by itself when the console is lost.
   const isCommand = ({ action, prepares }: Step) => action.kind === 'command' && !prepares;
   const sendsCommand = (step: Step, index: number) => isCommand(step) && phases[index]?.phase !== 'skipped';
@@ -165,12 +145,18 @@ export const resumeRun = (
   if (recordedStep === null) return openRun(id, procedure, now);
   const { notes: recordedState = {} } = recordedStep;
   const steps = procedure.steps(recordedState);
-  const { recordedIndex, startsAgain } = findResumePoint(steps, recordedStep);
+  const recordedIndex = steps.findIndex((one) => one.id === recordedStep.id);
+  // The record names the host to copy files from. A compromised peer could have forged that, so if a copy is still
+  // to come, the pre-check must choose the host again.
+  const startsAgain =
+    recordedIndex < 0 || steps.slice(recordedIndex).some((one) => commandOf(one)?.file?.isCopy);
   const at = startsAgain ? 0 : pastPreparations(steps, recordedIndex);
-  const saved = startsAgain ? withoutCopySource(recordedState) : recordedState;
+  const saved = startsAgain
+    ? withoutFields(recordedState, changeState.write({ copySource: null }))
+    : recordedState;
 
   const phases = resumedPhases(steps, at, recordedState);
-  const sent = possiblySentSteps(steps, phases, recordedStep, { recordedIndex, startsAgain });
+  const sent = possiblySentSteps(steps, phases, recordedStep, startsAgain);
   const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map(({ id }) => id)) };
 
   const step = steps[at];

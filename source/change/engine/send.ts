@@ -1,7 +1,7 @@
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import type { HostCommand } from '../steps/action.ts';
-import { commandOf, type Step } from '../steps/step.ts';
+import { commandOf, preparationOf, type Step } from '../steps/step.ts';
 import { withRestOfJob } from './job.ts';
 import type { BatchCommand, Detour, Run } from './run.ts';
 import { withOutagesOfStep } from './run-outages.ts';
@@ -43,8 +43,9 @@ export function sendStep(
   const { commands, jobCommands } = withRestOfJob(next, step, saving);
   const [first, ...alongside] = commands;
   if (first === undefined) return null;
-  // A resume must not pass over the current step, nor forget that its command may have run.
-  const recordedAs = purpose?.kind === 'early' || run.sent.has(current.id) ? current.id : step.id;
+  // A resume must not pass over the current step, nor forget a command that has followed the preparation.
+  const hasBegun = preparationOf(steps, current)?.prepares?.steps.some((id) => run.sent.has(id));
+  const recordedAs = purpose?.kind === 'early' || hasBegun ? current.id : step.id;
   return withEffects(next, {
     kind: 'run',
     step: step.id,

@@ -14,10 +14,7 @@ import { restOfGroup } from './step-groups.ts';
 /** The maximum age of the check context with which a step may start, in ms. */
 export const maxContextAge: Millis = 10_000;
 
-/**
- * The maximum age of the host readings with which a step may be confirmed, in ms. They are renewed well before
- * that.
- */
+/** The maximum age of the readings with which a step may be confirmed, in ms. They are renewed well before that. */
 export const maxReadingAge: Millis = 60_000;
 
 /** The age at which the host readings of a step are renewed, in ms, by the step's phase. */

@@ -7,6 +7,7 @@ import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { commandOf, completesStart, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import type { Run, StepPhase } from './run.ts';
+import { withLatestState } from './run-outages.ts';
 import { allSteps } from './run-update.ts';
 
 // Turns the steps of a run into the numbered tasks that the operator sees, without those that have nothing to do.
@@ -138,13 +139,9 @@ function willHaveWork(run: Run, step: Step, affectedHosts: ReadonlySet<HostAddre
   return !isAutoSkipped(run, step) && !isProvenNeedless(run, step, affectedHosts);
 }
 
-/** Returns the run's view of the hosts with the latest saved state. Its own copy of that lags until the next poll. */
-const latestContext = ({ context, saved }: Run): Run['context'] =>
-  context === null || context.saved === saved ? context : { ...context, saved };
-
 /** Returns the steps of a run that had something to do, or will have. */
 const stepsWithWork = (run: Run): readonly Step[] => {
-  const context = latestContext(run);
+  const context = run.context && withLatestState(run, run.context);
   const isHostAway = (step: Step) => context !== null && isLeftOut(step, context);
   const withWork: Step[] = [];
   // The hosts that the steps so far change. Their present state doesn't tell whether a later step is needed.

@@ -4,7 +4,7 @@ import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
 import { describeAftermath } from '../steps/aftermath.ts';
-import { preCheck, withRequiredHosts } from '../steps/builders.ts';
+import { preCheck } from '../steps/builders.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
@@ -12,7 +12,6 @@ import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-l
 import { retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
-import { mapTurn } from '../steps/turn.ts';
 import { replaceParams } from './params/peer-name.ts';
 
 /**
@@ -61,7 +60,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       ...join.start(saved, {
         saveState: (context) => captureConnectTargets(context, oldHost, hostAddresses(remaining)),
       }),
-      mapTurn(leave.turn(saved), (step) => withRequiredHosts([oldHost, ...hostAddresses(newHosts)], step)),
+      leave.turn(saved, [oldHost, ...hostAddresses(newHosts)]),
       ...unlistSteps(afterJoin, saved),
       ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), retireFilesSteps(plan)),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),

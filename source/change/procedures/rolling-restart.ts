@@ -27,8 +27,9 @@ import {
   restartTurn,
   stopChecks,
   strictHealthChecks,
+  type TurnExtension,
 } from '../steps/restart.ts';
-import { hostAddresses } from '../steps/step.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import type { Turn } from '../steps/turn.ts';
 
 // The checks and steps for restarting all peers one at a time, so that the rest of the cluster keeps working. The
@@ -42,6 +43,8 @@ export const restartWarnings = (id: HostAddress, pauseForReboot: boolean): reado
   enabledAtBoot(id),
   withReads(pauseForReboot ? readsOn([id], 'packages') : [], restartsWithSameVersion(id)),
 ];
+
+type Extension = (peer: HostConfig, group: Step['group']) => TurnExtension;
 
 type Options = Pick<Restart, 'mustReboot'> & {
   readonly pauseForReboot: boolean;
@@ -63,12 +66,13 @@ export const rollingRestart = (
     (peer): Restart => ({ peer, others: all.filter((id) => id !== peer.address), isTurn: true, mustReboot }),
   );
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
-  const turnOf = (restart: Restart, saved: SavedState) => {
+  const turnOf = (restart: Restart, saved: SavedState, extension?: Extension) => {
     const isSpared = withoutReboot?.(saved).includes(restart.peer.address) === true;
     return restartTurn(isSpared ? { ...restart, mustReboot: false } : restart, saved, {
       optional: msg`${hostRef(restart.peer.address)} is not restarted`,
       preconditions: clusterIsHealthy,
       pauseForReboot: pauseForReboot && !isSpared,
+      extension: extension && ((group) => extension(restart.peer, group)),
     });
   };
   return {
@@ -106,9 +110,9 @@ export const rollingRestart = (
     }),
     /** The checks that must pass before each turn. */
     clusterIsHealthy,
-    /** Returns the turns. `extend` may add to that of each peer. */
-    turns: (saved: SavedState, extend = (_: HostConfig, turn: Turn) => turn): readonly Turn[] =>
-      restarts.map((restart) => extend(restart.peer, turnOf(restart, saved))),
+    /** Returns the turns. `extension` may add to that of each peer. */
+    turns: (saved: SavedState, extension?: Extension): readonly Turn[] =>
+      restarts.map((restart) => turnOf(restart, saved, extension)),
     /** The checks for the procedure's `finalCheck`. */
     finalChecks: [
       ...clusterIsHealthy,

@@ -23,7 +23,8 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
-import { bridgesHaveMtu, currentMtu, mtuTurns, setMtuStep } from '../steps/mtu.ts';
+import { bridgesHaveMtu, captureOtherMtus, currentMtu, mtuTurns, setMtuStep } from '../steps/mtu.ts';
+import type { TurnExtension } from '../steps/restart.ts';
 import { restartTogether } from '../steps/restart-together.ts';
 import {
   captureForRollback,
@@ -32,8 +33,8 @@ import {
   undoByRollback,
   whenToRollBack,
 } from '../steps/settings-rollback.ts';
-import { commandOf, hostAddresses, type Step } from '../steps/step.ts';
-import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
+import type { ChecklistItem } from '../steps/turn.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
 import { rollingRestart } from './rolling-restart.ts';
 
@@ -141,11 +142,10 @@ function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
     withoutReboot: (saved) => setState.read(saved).hostsWithRightBridge ?? [],
   });
   /** Extends one peer's turn: its files are written first, and the start verifies the new values. */
-  const withNewValues = (peer: HostConfig, turn: Turn): Turn => {
+  const newValues = (peer: HostConfig, ofRestart: Step['group']): TurnExtension => {
     const id = peer.address;
-    const { stop } = turn;
-    const group = stop?.group && {
-      ...stop.group,
+    const group = ofRestart && {
+      ...ofRestart,
       title: () => msg`${what} on ${hostRef(id)} and restart it`,
       label: () => lowerFirst(what),
     };
@@ -155,14 +155,10 @@ function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
       group,
       preconditions: rolling.clusterIsHealthy,
     });
-    const restart = mapTurn(turn, (step) => {
-      const postconditions = [...step.postconditions];
-      if (commandOf(step)?.weave === 'starts') postconditions.push(valuesInUse([id], values));
-      return { ...step, group, optional: undefined, autoSkipReason: skipIfValuesInUse([id]), postconditions };
-    });
-    return { ...restart, edits };
+    const fields = { group, optional: undefined, autoSkipReason: skipIfValuesInUse([id]) };
+    return { edits, fields, resultChecks: [valuesInUse([id], values)] };
   };
-  return { ...rolling, steps: (saved: SavedState) => rolling.turns(saved, withNewValues) };
+  return { ...rolling, steps: (saved: SavedState) => rolling.turns(saved, newValues) };
 }
 
 /** Returns the checks and steps of a rollout in which all peers get their files, and then restart together. */
@@ -183,11 +179,12 @@ function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
       group: { id: 'set', title: (hosts) => `${what} on ${hosts} peers` },
     }),
   );
-  const restartAll = together.step({
+  const restartAll: Step = together.step({
     group: mtu ? mtuGroup : undefined,
     undo: undoByRollback,
     autoSkipReason: skipIfValuesInUse(all),
     postconditions: [valuesInUse(all, values)],
+    saveState: mtu ? (context) => captureOtherMtus(context, restartAll.id, members, mtu) : undefined,
   });
   const steps = (saved: SavedState): readonly ChecklistItem[] => {
     if (!mtu) return [...writeAll, { stop: restartAll }];

@@ -25,7 +25,7 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
-import { finalCheck, perPeerFields, preCheck, step, withRequiredHosts } from '../steps/builders.ts';
+import { finalCheck, perPeerFields, preCheck, step } from '../steps/builders.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
 import { captureUnadoptedPeers, finishAdoptionSteps, guardReturnedPeer } from '../steps/missed-adoption.ts';
 import { captureOutdatedMarks, deleteOutdatedMarksSteps } from '../steps/outdated-marks.ts';
@@ -150,7 +150,7 @@ const buildChecklist = (input: TargetedInput): Checklist => {
       const copies = copySteps(input, others);
       return [
         syncPreCheck(source, others, ids),
-        ...copies.map((copy) => withRequiredHosts([from], guardReturnedPeer(copy, saved))),
+        ...copies.map((copy) => ({ ...guardReturnedPeer(copy, saved), reliesOn: [from] })),
         ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
         ...[source, ...others].flatMap((host) => updateTargetsSteps(host, saved)),

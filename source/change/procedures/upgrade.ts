@@ -62,7 +62,7 @@ import {
   strictHealthChecks,
 } from '../steps/restart.ts';
 import { hostAddresses, type Step } from '../steps/step.ts';
-import { type ChecklistItem, mapTurn, type Turn } from '../steps/turn.ts';
+import type { ChecklistItem, Turn } from '../steps/turn.ts';
 import { nothingToUndo, undoByHand } from '../steps/undo.ts';
 import type { UpgradeTarget } from '../steps/upgrade-supply.ts';
 import { describeSource, distributeReleaseSteps } from '../steps/upgrade-supply.ts';
@@ -136,9 +136,18 @@ const upgradeTurn = (
         ...stopChecks(turn),
         linksComeBackInTurn(id, others),
       ];
+  const what = msg`${isRollback ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
+  const undoCommand = isRollback ? consoleCommand('upgrade') : consoleCommand('upgrade', '--back');
+  const shared = {
+    group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
+    undo: undoByHand(msg`${undoCommand}.`),
+    abandon: { rollsBack: !isRollback },
+  };
   const stop = stopStep(turn, {
+    ...shared,
+    excuse: (check) => unlessOnTargetRelease(id, target, check),
     // Until the stop is sent, the operator can give up the upgrade and leave nothing half done.
-    abandon: { safe: 'before' },
+    abandon: { ...shared.abandon, safe: 'before' },
     preconditions: [
       ...safeToStop,
       ...comeBackChecks(turn),
@@ -167,27 +176,11 @@ const upgradeTurn = (
       targetScriptInstalled(id, target),
       unlessOnTargetRelease(id, target, passesIf(wasSwappedInJob, weaveContainerRemoved(id))),
     ],
-    // Replaced below by the undo that the three steps share.
-    undo: undoByHand(''),
+    ...shared,
   });
-  const start = startAsSamePeerStep(turn);
-  const what = msg`${isRollback ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
-  const undoCommand = isRollback ? consoleCommand('upgrade') : consoleCommand('upgrade', '--back');
-  const declared = {
-    stop: {
-      ...stop,
-      postconditions: stop.postconditions.map((condition) => unlessOnTargetRelease(id, target, condition)),
-    },
-    work: [swap],
-    images: (context: CheckContext) => imagesOfTarget(target).names(upgradeFactsOf(context, id)),
-    start: { ...start, postconditions: [...start.postconditions, ...targetReleaseChecks(id, target)] },
-  };
-  return mapTurn(declared, (turnStep) => ({
-    ...turnStep,
-    group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
-    undo: undoByHand(msg`${undoCommand}.`),
-    abandon: { ...turnStep.abandon, rollsBack: !isRollback },
-  }));
+  const start = startAsSamePeerStep(turn, { ...shared, postconditions: targetReleaseChecks(id, target) });
+  const images = (context: CheckContext) => imagesOfTarget(target).names(upgradeFactsOf(context, id));
+  return { stop, work: [swap], start, images };
 };
 
 /** Returns the manual step in which the operator judges the first upgraded peer before the others follow. */

@@ -36,12 +36,6 @@ export const alsoReading = (step: Step, more: readonly HostRead[]): Step => ({
   reads: [...(step.reads ?? []), ...more],
 });
 
-/** Returns the step as one that the change doesn't reach without these hosts. */
-export const withRequiredHosts = (hosts: readonly HostAddress[], given: Step): Step => ({
-  ...given,
-  reliesOn: [...(given.reliesOn ?? []), ...hosts],
-});
-
 /** Returns the steps, marked as one batch of this name. A batch runs on one peer first, then on all others at once. */
 export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>
   steps.map((edit) =>

@@ -137,12 +137,13 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         ...captureConnectTargets(context, id, others),
       };
     },
-    /** Returns the turn that disables and resets weave there. */
-    turn: (saved: SavedState): Turn => ({
+    /** Returns the turn that disables and resets weave there. The change ends before it without the hosts `reliesOn`. */
+    turn: (saved: SavedState, reliesOn?: readonly HostAddress[]): Turn => ({
       disable: disableUnitStep(peer, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
         preconditions: [warnIfNoUnit(id), ...willReset(id).map(unlessReset)],
         ...asOneQuestion(saved),
+        reliesOn,
       }),
       stop: step({
         id: 'reset',
@@ -166,6 +167,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
           whenFinal: { isFinal: (context) => isHandoverFinal(context, id, others), stableFor: 5_000 },
         }),
         ...asOneQuestion(saved),
+        reliesOn,
         undo: cannotUndo(
           isLast ? 'A new cluster has new addresses.' : 'To have the peer back, add it again.',
         ),

@@ -11,8 +11,7 @@ import { captureBootId, hasRebooted, isRebooted, stoppedBeforeReboot } from '../
 import { savedDockerUpdateNotice } from '../checks/service/start.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
 import { step, waitUpTo } from './builders.ts';
-import { commandOf, isAlreadyDone, type Step } from './step.ts';
-import type { Turn } from './turn.ts';
+import { isAlreadyDone, type Step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // The work that a person does on a host between the stop and the start of its weave.
@@ -38,7 +37,7 @@ const withDockerBooted = (reboot: Check, id: HostAddress): Check => ({
       : reboot.run(context),
 });
 
-function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedState): Step {
+export function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedState): Step {
   const caution =
     savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
   // A reviewed plan holds only while this text is the same.
@@ -71,24 +70,9 @@ function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: SavedSta
   });
 }
 
-/** Lets a reboot prove a stop, since a quick person may reboot before the stop is verified. */
-function withRebootAsProof(stop: Step, id: HostAddress): Step {
-  const action = commandOf(stop);
-  if (action === undefined) return stop;
-  return {
-    ...stop,
-    action: { ...action, saveBefore: (context) => captureBootId(context, id) },
-    saveState: (context) => (isRebooted(context, id) ? {} : captureBootId(context, id)),
-    postconditions: stop.postconditions.map((check) =>
-      passesIf((context) => isRebooted(context, id), check, hasRebooted(id).title),
-    ),
-  };
-}
-
-/** Puts the work on a host between its stop and its start. */
-export const maintenanceTurn = (stop: Step, work: Work, start: Step, saved: SavedState): Turn => ({
-  // A change that demands a reboot may demand another in its rollback, which the first must not prove.
-  stop: work.mustReboot ? stop : withRebootAsProof(stop, work.id),
-  work: [workStep(work, start, saved)],
-  start,
+/** Returns the options by which a reboot proves a stop, since a quick person may reboot before the stop is verified. */
+export const rebootAsProof = (id: HostAddress) => ({
+  saveBefore: (context: CheckContext) => captureBootId(context, id),
+  saveState: (context: CheckContext) => (isRebooted(context, id) ? {} : captureBootId(context, id)),
+  excuse: (check: Check) => passesIf((context) => isRebooted(context, id), check, hasRebooted(id).title),
 });

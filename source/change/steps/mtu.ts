@@ -76,6 +76,17 @@ export const setMtuStep = (
   });
 };
 
+const missedState = (stepId: string) => defineState({ missed: listField(`other-mtu-after-${stepId}`) });
+
+/** Returns what the restart with this id must save for `mtuTurns`: the hosts whose bridge has another MTU. */
+export const captureOtherMtus = (
+  context: CheckContext,
+  stepId: string,
+  members: readonly HostConfig[],
+  mtu: Mtu,
+): SavedState =>
+  missedState(stepId).write({ missed: hostsWithOtherMtu(context, hostAddresses(members), mtu) });
+
 /**
  * Returns the turn of a `setMtuStep` and its `restart`, plus a second one for hosts that still have another MTU.
  * This can happen because weave uses the old MTU for any bridge that it creates before the restart. The restart records
@@ -88,17 +99,11 @@ export const mtuTurns = (
   mtu: Mtu,
   saved: SavedState,
 ): readonly Turn[] => {
-  const state = defineState({ missed: listField(`other-mtu-after-${restart.id}`) });
   const all = hostAddresses(members);
-  const restartAndFindMissed: Step = {
-    ...restart,
-    saveState: (context) => ({
-      ...restart.saveState?.(context),
-      ...state.write({ missed: hostsWithOtherMtu(context, all, mtu) }),
-    }),
-  };
-  const missed = members.filter(({ address }) => state.read(saved).missed?.includes(address));
-  const first = { edits: [setMtu], stop: restartAndFindMissed };
+  const missed = members.filter(({ address }) =>
+    missedState(restart.id).read(saved).missed?.includes(address),
+  );
+  const first = { edits: [setMtu], stop: restart };
   if (missed.length === 0) return [first];
   const names = listHosts(hostAddresses(missed));
   const shared = {

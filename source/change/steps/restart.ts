@@ -45,11 +45,11 @@ import {
 import { scriptWorks, startFailureReason, willStillStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
-import { commandAction } from './action.ts';
+import { type CommandAction, commandAction } from './action.ts';
 import { step, waitUpTo } from './builders.ts';
-import { maintenanceTurn } from './maintenance.ts';
+import { rebootAsProof, workStep } from './maintenance.ts';
 import { type Step, type StepFields, WORK_STEP_ID } from './step.ts';
-import { mapTurn, type Turn } from './turn.ts';
+import type { Turn } from './turn.ts';
 import { nothingToUndo, undoByHand } from './undo.ts';
 
 // The steps that restart weave on one peer: stop it, optionally wait for a reboot, and start it again. `restartTurn`
@@ -148,6 +148,12 @@ export const captureBeforeRestarts = (context: CheckContext, restarts: readonly 
     ...restarts.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
   );
 
+/** What a change adds to the restart of a peer: edits before it, `fields` for its own steps, and checks after the start. */
+export type TurnExtension = Pick<Turn, 'edits'> & {
+  readonly fields: Partial<Step>;
+  readonly resultChecks: readonly Check[];
+};
+
 /** Returns the group in which a peer's steps of a restart are confirmed together. */
 export const restartGroup = (
   { peer: { address: id }, isTurn }: Restart,
@@ -165,14 +171,31 @@ export const restartTurn = (
   {
     preconditions,
     pauseForReboot,
+    extension,
     ...overrides
-  }: StepFields<'preconditions'> & { readonly pauseForReboot: boolean },
+  }: StepFields<'preconditions'> & {
+    readonly pauseForReboot: boolean;
+    /** It gets the group of the stop and the start, if they have one. */
+    readonly extension?: (group: Step['group']) => TurnExtension;
+  },
 ): Turn => {
   const { peer, others } = restart;
   const id = peer.address;
+  // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
+  const isOneGroup = !pauseForReboot && !hostState.read(saved, id).wasStopped;
+  const group = isOneGroup ? restartGroup(restart) : undefined;
+  const { edits, fields, resultChecks } = extension?.(group) ?? {};
+  const shared = {
+    ...(group && { group, undo: nothingToUndo('the host starts weave again by itself') }),
+    ...fields,
+  };
+  const mustReboot = restart.mustReboot === true;
   const stop = stopStep(restart, {
     ...overrides,
+    ...shared,
     saveState: (context) => captureBootId(context, id),
+    // A change that demands a reboot may demand another in its rollback, which the first must not prove.
+    ...(pauseForReboot && !mustReboot && rebootAsProof(id)),
     preconditions: [
       ...preconditions,
       majorityRemainsWithout(id, others),
@@ -184,22 +207,22 @@ export const restartTurn = (
       lockHeldOn(id),
     ],
   });
-  const start = startAsSamePeerStep(restart);
-  if (pauseForReboot) {
-    const work = { stepId: stepId(WORK_STEP_ID, restart), id, mustReboot: restart.mustReboot === true };
-    return maintenanceTurn(stop, work, start, saved);
-  }
-  // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
-  if (hostState.read(saved, id).wasStopped) return { stop, start };
-  const shared = {
-    group: restartGroup(restart),
-    undo: nothingToUndo('the host starts weave again by itself'),
+  const start = startAsSamePeerStep(restart, { ...shared, postconditions: resultChecks });
+  if (!pauseForReboot) return { edits, stop, start };
+  const work = { stepId: stepId(WORK_STEP_ID, restart), id, mustReboot };
+  return {
+    edits,
+    stop,
+    work: [{ ...workStep(work, startAsSamePeerStep(restart), saved), ...shared }],
+    start,
   };
-  return mapTurn({ stop, start }, (part) => ({ ...part, ...shared }));
 };
 
 /** Returns the step that starts a stopped peer and verifies that it has its former name and addresses. */
-export const startAsSamePeerStep = (restart: Restart): Step => {
+export const startAsSamePeerStep = (
+  restart: Restart,
+  { postconditions = [], ...overrides }: Partial<Step> = {},
+): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return startAndRejoinStep(restart, {
@@ -216,14 +239,22 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
       peersKnowOwnAddress([id]),
       sameRingIfAny([...others, id]),
       addressesRestored(id),
+      ...postconditions,
     ],
+    ...overrides,
   });
 };
+
+type StopOptions = StepFields<'preconditions'> &
+  Pick<CommandAction, 'saveBefore'> & {
+    /** Returns what stands in for one of the checks that prove the stop. */
+    readonly excuse?: (check: Check) => Check;
+  };
 
 /** Returns the step that stops weave on the peer and waits until the other peers no longer see it. */
 export const stopStep = (
   restart: Restart,
-  { preconditions, ...overrides }: StepFields<'preconditions'>,
+  { preconditions, saveBefore, excuse = (check) => check, ...overrides }: StopOptions,
 ): Step => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -235,10 +266,10 @@ export const stopStep = (
     on: id,
     action: commandAction(
       (context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer)),
-      { weave: 'stops' },
+      { weave: 'stops', saveBefore },
     ),
     preconditions: [...preconditions, scriptWorks([id])],
-    postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
+    postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)].map(excuse),
     wait: waitUpTo(90_000),
     undo: undoByHand(msg`systemctl start ${unitName(peer.unit)} on ${hostRef(id)}.`),
     ...overrides,

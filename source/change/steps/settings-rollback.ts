@@ -13,7 +13,7 @@ import { captureStarts, wasStartedSince } from '../checks/service/together.ts';
 import { changeState, defineState, flagField, type SavedState } from '../saved-state.ts';
 import { finalCheck } from './builders.ts';
 import { restoreSettingsSteps } from './edit-settings.ts';
-import { mtuTurns, setMtuStep } from './mtu.ts';
+import { captureOtherMtus, mtuTurns, setMtuStep } from './mtu.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { hostAddresses, type Step } from './step.ts';
 import type { ChecklistItem } from './turn.ts';
@@ -119,12 +119,14 @@ export const settingsRollbackSteps = (
     group: { id: 'rollback', title: () => title, label: () => 'restore old files' },
     undo: nothingToUndo('this is the rollback'),
   };
-  const restart = restartTogetherStep(restarted, all, {
+  const restart: Step = restartTogetherStep(restarted, all, {
     id: 'restart-back',
     ...(restarted.length === 0 && { title: 'Restart weave with the old files' }),
     autoSkipReason: () => (restarted.length === 0 ? 'the change has restarted no peer' : null),
     preconditions: [bridgeFits(hostAddresses(restarted))],
     postconditions: [passwordInUse(hostAddresses(restarted))],
+    saveState:
+      oldMtu === undefined ? undefined : (context) => captureOtherMtus(context, restart.id, present, oldMtu),
     ...shared,
   });
   const turns =

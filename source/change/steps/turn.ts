@@ -54,26 +54,6 @@ export const ownSteps = (item: ChecklistItem): readonly Step[] =>
         [...edits, disable, stop, ...work, start, prime].filter((step) => step !== undefined),
       );
 
-export const mapTurn = (
-  { edits, disable, stop, work, start, prime, ...rest }: Turn,
-  map: (step: Step) => Step,
-): Turn => ({
-  ...rest,
-  edits: edits?.map(map),
-  disable: disable && map(disable),
-  stop: stop && map(stop),
-  work: work?.map(map),
-  start: start && map(start),
-  prime: prime && map(prime),
-});
-
-export function mapSteps(item: ChecklistItem, map: (step: Step) => Step): ChecklistItem {
-  if (isStep(item)) return map(item);
-  return 'lockstep' in item
-    ? { lockstep: item.lockstep.map((turn) => mapTurn(turn, map)) }
-    : mapTurn(item, map);
-}
-
 export function turnHosts({ stop, start, disable }: Turn): readonly HostAddress[] {
   const step = stop ?? start ?? disable;
   return step ? stepHosts(step) : [];
