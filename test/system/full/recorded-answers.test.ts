@@ -21,6 +21,7 @@ import {
 } from '../../../source/remote/hooks.ts';
 import { outcomeInJob, outcomeOfPart } from '../../../source/remote/job.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
+import { isBorrowing } from '../../../source/remote/read-host.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
 import { additionsFile, unitsFile } from '../../../source/remote/restore.ts';
 import { typedAction } from '../../../source/remote/revive.ts';
@@ -157,6 +158,7 @@ const helpers: readonly unknown[] = [
   traffic.parseTestAnswer,
   parseDrops,
   parseStamps,
+  isBorrowing,
   outcomeInJob,
   outcomeOfPart,
   connection.answerLines,
