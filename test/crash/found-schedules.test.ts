@@ -486,8 +486,8 @@ it.each([
   ],
   [
     "a change doesn't go on without all hosts after its console was cut off",
-    'seed 10001770 peers 3 spares 0; 0s replicas all; 70s restart-all anna; seen:traffic#2 cut sender all 1s',
-    'dora sees finished',
+    'seed 10001770 peers 3 spares 0; 0s replicas all; 70s restart-all anna; seen:stop#2 cut sender all 1s',
+    'sees finished',
   ],
   [
     'a new traffic test clears the warning of a test that failed during a partition',

@@ -12,6 +12,8 @@ export type DriveParts = SeatParts & {
   readonly patience: number;
   /** Whether they skip an optional step that is stuck, and go on without a host. */
   readonly skips: boolean;
+  /** Whether they answer a question that is asked ahead. */
+  readonly isHasty: boolean;
   readonly alwaysReboots: boolean;
   readonly isDrained: (address: string) => boolean;
   readonly afterStartOf: (address: string) => string | null;
@@ -47,8 +49,8 @@ export const drive = async (change: ActiveChange, parts: DriveParts): Promise<st
       }
       return seat.confirm(step, phase);
     }
-    if (run.ahead) return process.random() < 0.3 ? seat.confirmEarly() : undefined;
-    if (process.random() < 0.1)
+    if (run.ahead && parts.isHasty) return process.random() < 0.3 ? seat.confirmEarly() : undefined;
+    if (process.random() < 0.1 && !run.ahead)
       change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed: step.confirmWord });
 
     const open =

@@ -118,7 +118,7 @@ export const generate = (seed: number): Schedule => {
     },
   ];
   const lines = [
-    `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`}${traits === 'new' ? '' : pick('', '', ' encrypted')}`,
+    `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`}${traits === 'new' ? '' : pick('', '', ' encrypted')} hasty`,
     ...before,
     ...some(0.15, pick(`0s reboot ${other} ${pick(80, 900)}s`, `0s kill ${other} 900s`)),
     `${EVENING}s ${work('anna')}`,

@@ -40,6 +40,7 @@ export type Site = Cluster & {
   readonly hasServices: boolean;
   /** Whether the run has the trait `returns`. */
   readonly hasReturns: boolean;
+  readonly isHasty: boolean;
   /** Returns when the last fault so far is over. */
   readonly calmAt: () => number;
   /** Whether the run began with two clusters. */
@@ -224,6 +225,7 @@ export class Person {
       log,
       patience: isStrict ? 90_000 : this.patience,
       skips: !isStrict,
+      isHasty: this.#site.isHasty,
       alwaysReboots: this.#site.hasReturns,
       addressOf: (word) => addressOf(hosts, word),
       isDrained: (address) => isDrained(hostAt(address)),

@@ -217,6 +217,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     isLiteral: traits.includes('literal'),
     hasColleague: traits.includes('colleague'),
     hasServices: traits.includes('services'),
+    isHasty: traits.includes('hasty'),
     hasReturns: traits.includes('returns'),
     workloads,
     calmAt: () => calmAt,

@@ -188,6 +188,7 @@ export type Event = {
  * - `colleague`: with `literal`, each `seen:calm` is a round in the cluster's life, and `true-advice` must hold.
  * - `services`: operators wait for applications, and the run ends with its change.
  * - `returns`: with `services`, each maintenance has a reboot, and `cause-named` and `no-alarm` must hold.
+ * - `hasty`: operators may answer a question that is asked ahead of its step.
  * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
 const traits = [
@@ -202,6 +203,7 @@ const traits = [
   'colleague',
   'services',
   'returns',
+  'hasty',
 ] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */

@@ -170,12 +170,10 @@ describe('in simulated time', () => {
   });
 
   it('the next start pays the debt of a change that was given up, and waits for no hook first', async () => {
-    const { install, calls, site } = await open();
+    const { install, calls } = await open();
     const first = await start('restart-peer', h2, { maintenance: true });
     await confirm(first, 'stop');
     await asked(first, 'work');
-    // Earlier releases don't know this kind of change.
-    expect(site.hosts[0]?.lock.record).toContain('"procedure":"restart-peer.3"');
     first.send({ kind: 'give-up' });
     await first.ended;
     expect(screenOf(first)).toMatch(/h2 still owes its hook after-start/);

@@ -16,7 +16,7 @@ export const generateWithApplications = (seed: number): Schedule => {
     `seen:traffic#${2 + random.below(2)}`,
   );
   const lines = [
-    `seed ${seed} peers 3 spares 0`,
+    `seed ${seed} peers 3 spares 0 hasty`,
     '0s replicas all',
     ...some(0.3, `1s break-app ${pick('h1', peer())} ${pick(110, 140, 900)}s`),
     ...some(0.2, `1s stop-app ${peer()}`),

@@ -13,7 +13,7 @@ export const generateWithHooks = (seed: number): Schedule => {
   const peer = () => `h${1 + random.below(3)}`;
   const when = `${pick('sent', 'ran')}:change#${1 + random.below(pick(3, 9))}`;
   const lines = [
-    `seed ${seed} peers 3 spares 0`,
+    `seed ${seed} peers 3 spares 0 hasty`,
     `0s hooks ${pick('all', 'all', 'h2')}`,
     ...pick([], [`1s break-${pick(...HOOK_NAMES)} h2 ${pick(90, 120, 200)}s`]),
     `${EVENING}s ${pick(...ON_ALL.map((verb) => `${verb} anna`), ...ON_ONE.map((verb) => `${verb} anna h2`))}`,

@@ -23,7 +23,7 @@ export const generateReturns = (seed: number): Schedule => {
   const isPatchDay = peers === 5 || random.next() < (isCalm ? 0.5 : 0.15);
   return parseSchedule(
     [
-      `seed ${seed} peers ${peers} spares 0 services returns`,
+      `seed ${seed} peers ${peers} spares 0 services returns hasty`,
       `0s service kv:policy${pick('', ':check')} all`,
       ...(hasHooks ? [`0s drains all ${pick(1, 3, 15)}s`, '0s await-service all'] : []),
       `${START}s ${isPatchDay ? 'patch-day anna' : `maintain anna ${host}`}`,

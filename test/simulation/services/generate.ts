@@ -100,7 +100,7 @@ export const generateServices = (seed: number): Schedule => {
   );
   return parseSchedule(
     [
-      `seed ${seed} peers 3 spares 0 services`,
+      `seed ${seed} peers 3 spares 0 services hasty`,
       ...names.map(service),
       ...some(isCalm ? 0.8 : 0.3, `${START - 30}s jobs ${jobs} ${pick('all', peer())}`),
       ...some(hasHooks ? 0.6 : 0, '0s hooks all'),

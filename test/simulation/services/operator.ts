@@ -40,7 +40,7 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
   await seat.untilEnded(() => {
     const { run, step, phase } = seat.screen();
     if (!step || !phase || run.ended) return;
-    if (run.ahead && readingTime === 0) {
+    if (run.ahead && parts.isHasty && readingTime === 0) {
       const next = currentStep(run.ahead);
       if (next?.on && stopsWeave(next)) confirmedHook = afterStartOf(addressOf(next.on));
       return seat.confirmEarly();
