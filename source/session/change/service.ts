@@ -64,7 +64,9 @@ const beginChange = async (
   // The checksum of the reviewed plan goes into the change's saved state, from where it reaches the log.
   const review = changeState.write({ reviewedPlan: reviewed?.checksum });
   const procedure = { ...built, initialState: { ...built.initialState, ...review } };
-  return startLockedChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
+  const [run, effects] = openRun(id, procedure, clock.now(), decided);
+  // The plan's readings are enough for the first question, so it need not wait for a poll.
+  return startLockedChange(parts, taken.lock, [run, [...effects, { kind: 'evaluate' }]]);
 };
 
 const lockRecordOf = (view: LockView) => ('record' in view ? view.record : null);
