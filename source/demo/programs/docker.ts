@@ -16,7 +16,6 @@ import {
   trafficScript,
   weaveIsNotRunning,
 } from './docker-containers.ts';
-import { isOnBridge } from './weave.ts';
 import { containerArguments, containerVariables } from './weave-container.ts';
 
 // Simulates the calls of docker that the console makes. A `StandIn` acts as a program on a simulated host: it gets the
@@ -111,11 +110,10 @@ const dockerExec: StandIn = (machine, args) => {
   if (args[8] === 'connection') return insideContainer(machine, args.slice(9));
   // `weave weaveutil container-addrs ...`
   if (args[2] === 'container-addrs') {
-    const wantsAll = args.includes('weave:allids');
-    const rows = host.containers
-      .filter((container) => !wantsAll || isOnBridge(container))
-      .map((container) => [container.id, 'ethwe', macOf(container), ...container.addresses].join(' '));
-    return result(0, lines(wantsAll ? [`weave:expose weave ${host.bridge}`, ...rows] : rows));
+    const rows = host.containers.map(
+      (container) => `${container.id} ethwe ${macOf(container)} ${container.addresses}`,
+    );
+    return result(0, lines(rows));
   }
   if (args[1] !== 'curl') return unknownCall('docker exec', args);
   return runningWeaver(host) === null ? weaveIsNotRunning(machine) : curl(machine, args.slice(2));
@@ -203,7 +201,8 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'logs':
       return dockerLogs(machine, args);
     case 'version':
-      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\namd64\n`);
+      if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
+      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);
     case 'info':
       return result(
         0,

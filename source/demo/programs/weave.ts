@@ -91,7 +91,7 @@ const peerWithLinks = (weaver: Weaver): string => {
   return lines([formatPeer(weaver), ...links]);
 };
 
-export const isOnBridge = ({ link }: Container): boolean => link !== null && link !== 'off-bridge';
+const isOnBridge = ({ link }: Container): boolean => link !== null && link !== 'off-bridge';
 
 /** Returns the line of `weave ps` for a container. */
 const psLine = ({ id, addresses }: Container): string => {

@@ -3,7 +3,7 @@
  * word as a substring, so none may contain another.
  */
 export const EXTRAS = [
-  'attached', // The restart policies of the containers, and what `weave ps` adds. That may start a short-lived container.
+  'attached', // The restart policies of the containers, and what `weave ps` adds. It starts a short-lived container.
   'names', // All names that the peer has in weaveDNS, and the host names of its containers.
   'starts', // What decides whether weave can start: images, disk space, the versions of systemd and iptables.
   'trial', // A run of the weave script that changes nothing. It starts a short-lived container.

@@ -41,7 +41,8 @@ function openHost() {
     esac`,
     docker: `answer() { echo $1 >>{}/asked; grep . {}/$1; }
     case "$*" in
-      version*) answer version && cat {}/architecture ;;
+      version*Arch*) grep . {}/architecture ;;
+      version*) answer version ;;
       'image inspect'*) cat {}/image ;;
       *HostConfig.Dns*) answer servers ;;
       images*) cat {}/images ;;

@@ -634,19 +634,6 @@ describe('the containers', () => {
     );
   });
 
-  it.each([
-    [
-      'if it answers',
-      `echo 'weave:expose weave 02:00'; echo '${id('a')} ethwe 02:01 10.32.0.7/12'`,
-      '10.32.0.7/12',
-    ],
-    ['and else by weave ps', 'exit 1', '10.32.0.9/12'],
-  ])('get their addresses from the running router, %s', (_, answer, address) => {
-    const given = weavePs(`echo '${short('a')} 02:01 10.32.0.9/12'`, 'weaveworks/weaveexec:2.8.1');
-    const { list } = read({ ...given, docker: `${given.docker}\n*weave:allids) ${answer} ;;` });
-    expect(list?.attached.map(({ addresses }) => addresses)).toEqual([[address]]);
-  });
-
   it('are counted, but not all listed, if a host has 50,000', () => {
     const rows = (text: string) =>
       `awk 'BEGIN { for (n = 1; n <= 50000; n++) printf "%012d ${text}\\n", n, n }'`;

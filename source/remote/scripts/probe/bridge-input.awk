@@ -146,16 +146,13 @@ section ~ /transports$/ && match($0, /->\[[^(]+/) {
 }
 
 # Details of containers and networks. A line is `CONTAINER HOST-NAME` in host-names, `CONTAINER LINK MAC ...` in macs,
-# `CONTAINER LINK MAC ADDRESS...` in addresses, `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY [w=TYPE]` in
-# policies, with the type of its mount at /w.
+# `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY [w=TYPE]` in policies, with the type of its mount at /w.
 section == "host-names" && NF == 2 && ((short_id($1) in names) || $2 ~ /\../) { print "= host-name", short_id($1), $2 }
 section == "macs" && NF >= 3 { macs[short_id($1)] = add_to_list(macs[short_id($1)], $3) }
 section == "allocated" { read_allocations() }
 section == "networks" { plugin_networks[$1] = 1 }
 section == "endpoints" && NF == 3 { read_endpoint() }
-(section == "addresses" || section == "weave-ps") && $1 ~ /^[0-9a-f]+$/ {
-  for (at = section == "addresses" ? 4 : 3; at <= NF; at++) addresses[short_id($1)] = add_to_list(addresses[short_id($1)], $at)
-}
+section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add_to_list(addresses[$1], $at) }
 section == "policies" {
   if ($NF == "w=volume" && length(reset_proof) < 13 * MAX_IDS) reset_proof = reset_proof " " short_id($1)
   sub(/ w=.*/, "")

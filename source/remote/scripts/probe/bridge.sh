@@ -110,19 +110,8 @@ list_attachments() {
     case $names in *uses-sleeve*) list_fallback_details ;; esac
   fi
   list_plugin_networks
-  if wants attached && contains "$links" ' weave: '; then list_addresses; fi
-}
-
-# Prints the addresses of all containers on weave's bridge.
-list_addresses() {
-  # `weave ps` starts a container for this program, which a running router has, too.
-  if is_running; then
-    found=$(docker_within "$long_timeout" exec "$container" weaveutil container-addrs weave weave:expose weave:allids)
-    code=$?
-    if [ $code = 0 ] && contains "$found" weave:expose; then printf '@ addresses\n%s\n' "$found"; return; fi
-    if is_timeout $code; then return; fi
-  fi
-  # Docker must not have to pull an image for it.
+  # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
+  wants attached && contains "$links" ' weave: ' || return 0
   read_images
   would_pull || ! can_ask_docker || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; }
 }

@@ -10,11 +10,13 @@
 # Prints the version of Docker and of its API, its architecture, and whether it really is Podman.
 emit_docker_version() {
   reuse docker-version "$daemon_stamp" && return
-  if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}{{println}}{{.Server.Arch}}'); then
+  if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}'); then
     emit docker "${version%%"$nl"*}"
     stamp=
-    architecture=${version#*"$nl"}
-    case $architecture in '' | *[!a-z0-9_]*) ;; *) emit architecture "$architecture"; stamp=$daemon_stamp ;; esac
+    if architecture=$(ask_docker version --format '{{.Server.Arch}}'); then
+      emit architecture "${architecture%%"$nl"*}"
+      stamp=$daemon_stamp
+    fi
     # Docker never had the versions 2 to 9, which Podman has.
     case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$stamp"; return ;; esac
   fi
