@@ -1,6 +1,6 @@
 // The only file that depends on private parts of ssh2. Each patch says what it gains, and has a test in
 // test/quick/ssh/ssh2-internals.test.ts that fails if an update of ssh2 bypasses it.
-import type { Client, ExecOptions } from 'ssh2';
+import type { Client, ExecOptions, ParsedKey } from 'ssh2';
 
 /** The private members of ssh2's client that the patches use. */
 type Internals = {
@@ -9,7 +9,11 @@ type Internals = {
     readonly _channels: Record<number, { close?(): void } | undefined>;
   };
   readonly _protocol: {
-    readonly _handlers: { CHANNEL_FAILURE: (protocol: unknown, channel: number) => void };
+    readonly _handlers: {
+      CHANNEL_FAILURE: (protocol: unknown, channel: number) => void;
+      USERAUTH_PK_OK: (protocol: unknown) => void;
+    };
+    authPK: (user: string, key: ParsedKey, algorithm?: string, sign?: unknown) => void;
     start: () => void;
     disconnect: () => void;
     _parse: (piece: Buffer, from: number, to: number) => number;
@@ -53,6 +57,20 @@ export const execOptionsWithSendHook = (onSend: () => void): ExecOptions => ({
     return {};
   },
 });
+
+/**
+ * Makes a client sign with a private key at once. ssh2 first asks whether the server would take the key, which RFC 4252
+ * leaves to the client. An agent's key, whose use may need a person, is still asked about. Call it right after `connect`.
+ * Gain: each login saves a round trip, and so does each jump host on its way.
+ */
+export const signWithoutAsking = (client: Client): void => {
+  const { _protocol } = internalsOf(client);
+  const send = _protocol.authPK.bind(_protocol);
+  _protocol.authPK = (user, key, algorithm, sign) =>
+    sign === undefined && key.isPrivateKey()
+      ? _protocol._handlers.USERAUTH_PK_OK(_protocol)
+      : send(user, key, algorithm, sign);
+};
 
 /** Carries the SSH messages of a client in place of ssh2's own transport layer. */
 type PlainTransport = {

@@ -100,12 +100,13 @@ const createReader = (): KnownHostsReader => {
   const cache = new Map<string, { readonly stamp: string; readonly read: KnownHosts }>();
   return (file) => {
     try {
-      const { mtimeMs, size } = statSync(file);
-      const stamp = `${mtimeMs} ${size}`;
+      // Most of the files that ssh would read don't exist, and an error for each login takes time.
+      const stats = statSync(file, { throwIfNoEntry: false });
+      const stamp = `${stats?.mtimeMs} ${stats?.size}`;
       const cached = cache.get(file);
       if (cached?.stamp === stamp) return cached.read;
       const read = parseKnownHosts(
-        file === '/dev/null' ? '' : readBytes(file, fileLimits.knownHosts).toString(),
+        !stats || file === '/dev/null' ? '' : readBytes(file, fileLimits.knownHosts).toString(),
         file,
       );
       cache.set(file, { stamp, read });

@@ -6,12 +6,13 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import {
   execOptionsWithSendHook,
   replaceTransport,
+  signWithoutAsking,
   watchRefusals,
 } from '../../../source/ssh/ssh2-internals.ts';
 import { encodeSshString } from '../../../source/ssh/wire.ts';
 import { type Ssh2ServerOptions, startSsh2Server } from '../../support/ssh/ssh2-server.ts';
 
-const logIn = async (options: Ssh2ServerOptions) => {
+const logIn = async (options: Ssh2ServerOptions, patch = (_: ssh2.Client) => {}) => {
   const server = await startSsh2Server(options);
   onTestFinished(server.stop);
   const privateKey = readFileSync(server.clientKey.file);
@@ -21,9 +22,18 @@ const logIn = async (options: Ssh2ServerOptions) => {
     username: 'ops',
     privateKey,
   });
+  patch(client);
   await once(client, 'ready');
   return { server, client: client.on('error', () => {}) };
 };
+
+it.each([
+  ['ssh2 offers a key, and then signs with it', undefined, [false, true]],
+  ['signWithoutAsking logs in with one request', signWithoutAsking, [true]],
+])('%s', async (_, patch, signed) => {
+  const { server } = await logIn({}, patch);
+  expect(server.signed).toEqual(signed);
+});
 
 describe('watchRefusals', () => {
   it.each([

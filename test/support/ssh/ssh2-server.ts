@@ -14,6 +14,8 @@ export type Ssh2Server = {
   /** Connections that were logged in, ever. */
   readonly logins: () => number;
   readonly mostLoginsAtOnce: () => number;
+  /** For each key that was offered, whether it came with a signature. */
+  readonly signed: readonly boolean[];
   /** Channels that were opened through to a port, ever. */
   readonly forwards: () => number;
   /** Sessions that were asked for, ever, and those of them in which nothing was run and that the client closed. */
@@ -84,6 +86,7 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
   const connections = new Set<Connection>();
   const loggingIn = new Set<Connection>();
   let mostLoginsAtOnce = 0;
+  const signed: boolean[] = [];
   let logins = 0;
   let forwards = 0;
   let sessions = 0;
@@ -99,6 +102,7 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
       client.once('close', () => connections.delete(client));
       client.on('authentication', (login) => {
         const { password, questions, hint = '' } = options;
+        if (login.method === 'publickey') signed.push(login.signature !== undefined);
         if (options.lastWords !== undefined) return void socketOf(client).end();
         if (password !== undefined)
           return login.method === 'password' && login.password === password
@@ -183,6 +187,7 @@ export const startSsh2Server = async (options: Ssh2ServerOptions = {}): Promise<
     hostKey,
     clientKey,
     mostLoginsAtOnce: () => mostLoginsAtOnce,
+    signed,
     logins: () => logins,
     forwards: () => forwards,
     sessions: () => ({ asked: sessions, closed: closedSessions }),
