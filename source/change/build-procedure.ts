@@ -205,10 +205,8 @@ export const buildProcedure = (
   completed.turns(initialState);
   const steps = withObserverCheck(completed.steps, leftOutObservers);
 
-  /** Returns the command that reads the facts of a host that the step at `position` needs. */
-  const readHost: Procedure['readHost'] = (host, position = {}) => {
+  const readOptions: Procedure['readOptions'] = (host, position = {}) => {
     const { at: stepIndex = 0, saved = initialState } = position;
-    const config = requireHost(hosts, host);
     const ofStep = {
       ...probeOptionsFor(steps(saved), host, stepIndex, position),
       mayBorrow: position.mayBorrow,
@@ -216,11 +214,7 @@ export const buildProcedure = (
     const options = position.isWatched
       ? { ...ofStep, files: false, applications: true, job: true, units: expectedUnits(saved, host) }
       : ofStep;
-    return readHostCommand(
-      config,
-      runId,
-      position.isReadOnly ? { ...options, trial: false, writes: [] } : options,
-    );
+    return position.isReadOnly ? { ...options, trial: false, writes: [] } : options;
   };
   return {
     // The checklist overrides this if it has a target.
@@ -235,6 +229,8 @@ export const buildProcedure = (
     turns: completed.turns,
     steps,
     observe: (context) => ({ ...adoptHostLists(context, runId), ...noteLastAnswers(context) }),
-    readHost,
+    readOptions,
+    readHost: (host, position) =>
+      readHostCommand(requireHost(hosts, host), runId, readOptions(host, position)),
   };
 };

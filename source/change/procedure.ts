@@ -3,6 +3,7 @@ import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { MemberSelection } from '../cluster/members/queries.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.ts';
 import type { Command } from '../remote/command.ts';
+import type { ProbeOptions } from '../remote/read-host.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import type { CheckContext } from './checks/check.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec, Prompt } from './params.ts';
@@ -109,7 +110,9 @@ export type Procedure = Omit<Checklist, 'steps'> &
     readonly initialState: SavedState;
     /** Returns what to add to the saved state at any step, whenever there are new readings. */
     readonly observe?: (context: CheckContext) => SavedState;
-    /** Returns the command that reads a host for the step at `position`. */
+    /** Returns what the step at `position` needs to know of a host. */
+    readonly readOptions: (host: HostAddress, position?: ReadPosition) => ProbeOptions;
+    /** Returns the command that reads that. */
     readonly readHost: (host: HostAddress, position?: ReadPosition) => Command<'reads'>;
   };
 

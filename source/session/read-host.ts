@@ -3,6 +3,7 @@ import { memoize } from '../base/memoize.ts';
 import { clean, cleanLines } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import type { Clock, Millis } from '../base/time.ts';
+import type { StepReading } from '../change/checks/check.ts';
 import type { Procedure, ReadPosition } from '../change/procedure.ts';
 import { requireHost } from '../change/steps/step.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
@@ -110,12 +111,12 @@ export const readHostAsRoot = async (
  */
 export const createHostReader =
   (procedure: Procedure, shellOf: (host: HostAddress) => RemoteShell, clock: Clock) =>
-  async (host: HostAddress, position?: ReadPosition): Promise<HostReading> => {
+  async (host: HostAddress, position?: ReadPosition): Promise<StepReading> => {
     const peer = requireHost(procedure.hosts, host);
     const startedAt = clock.now();
     const command = procedure.readHost(host, position);
     const reading = await readHostAsRoot(shellOf(host), peer, command, clock);
-    return { ...reading, at: startedAt };
+    return { ...reading, at: startedAt, options: procedure.readOptions(host, position) };
   };
 
 /** The age up to which a plan borrows from polling, on quick hosts. */

@@ -6,6 +6,7 @@ import type { Extra } from '../../host/facts/extras.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
+import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { SavedState } from '../saved-state.ts';
 import { mergeIssues, unsaidGaps, withGaps } from './merge-results.ts';
 import {
@@ -22,6 +23,9 @@ import {
 // by checks. It is first shown as a plan, and then runs under the cluster's lock. A check does no I/O: it declares
 // which hosts must be read over SSH (`reads`), and judges the facts that it gets in its context.
 
+/** A reading, with what was asked of the host. */
+export type StepReading = HostReading & { readonly options?: ProbeOptions };
+
 /** Everything that a check may look at. Checks get at a host through `lookUpHost` in `host-lookup.ts`. */
 export type CheckContext = {
   readonly now: Millis;
@@ -29,7 +33,7 @@ export type CheckContext = {
   readonly wall?: number;
   readonly view: ClusterView;
   /** The hosts of the change, as they were read for it. */
-  readonly readings: ReadonlyMap<HostAddress, HostReading>;
+  readonly readings: ReadonlyMap<HostAddress, StepReading>;
   /** The last traffic test of the change, with the id of the step that it ran for, and when it began. */
   readonly traffic?: { readonly step: string; readonly at: Millis; readonly test: TrafficTest };
   /** What earlier steps of the change have saved. */

@@ -21,7 +21,7 @@ function isGoingWell({ phases, at, lock, pausing, ended }: Run): boolean {
   return phase?.phase === 'checking' ? !phase.leaving : phase?.phase === 'verifying' && allPass(phase.checks);
 }
 
-function alsoSaving(run: Run, context: CheckContext, more: SavedState | undefined) {
+function withMoreState(run: Run, context: CheckContext, more: SavedState | undefined) {
   const saved = { ...run.saved, ...more };
   return { ...withSavedState(run, saved), context: { ...context, saved } };
 }
@@ -29,7 +29,7 @@ function alsoSaving(run: Run, context: CheckContext, more: SavedState | undefine
 /** Returns the run as it would be at the first question after its current step. */
 function after(run: Run, step: Step, context: CheckContext, already: boolean): Run | undefined {
   const done = withPhase(run, { phase: 'done', already });
-  return atNextQuestion({ ...alsoSaving(done, context, step.saveState?.(context)), at: run.at + 1 });
+  return atNextQuestion({ ...withMoreState(done, context, step.saveState?.(context)), at: run.at + 1 });
 }
 
 /** Returns the run at its next question, by what is known now. Undefined if a command, a wait or an objection comes first. */
@@ -44,7 +44,7 @@ function atNextQuestion(run: Run): Run | undefined {
   if (step.action.kind === 'check-only') return willWait ? undefined : after(run, step, context, false);
   const isDecided = run.confirmedGroup?.has(step.id) || step.confirmedEarlier?.(context);
   if (isDecided || run.skipping.has(step.id) || run.sent.has(step.id)) return undefined;
-  const asking = alsoSaving(run, context, step.observe?.(context, context.now));
+  const asking = withMoreState(run, context, step.observe?.(context, context.now));
   const ready = readyPhase(asking, step, asking.context, context.now, []);
   return ready.command === null ? undefined : withPhase(asking, ready);
 }

@@ -3,9 +3,7 @@ import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { CheckRecord } from '../checks/result.ts';
-import { hostsToRead } from '../steps/reads.ts';
-import { commandOf, type Step } from '../steps/step.ts';
-import { batchCandidates } from './batch.ts';
+import { commandOf, type Step, trafficOf } from '../steps/step.ts';
 import { outcomeFromJob } from './job.ts';
 import { recordEffect } from './record-state.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
@@ -22,8 +20,8 @@ import {
   withPhase,
   withSavedState,
 } from './run-update.ts';
-import { isCoveredBySharedLook, newSharedLook, stepTestedInPreCheck } from './shared-readings.ts';
-import { canReuseReadings, readHostsEffect, unreadGroupHosts } from './step-readings.ts';
+import { canReuseReadings, hostsToBegin } from './shared-readings.ts';
+import { readHostsEffect } from './step-readings.ts';
 
 // Moves a run from its current step, `run.at`, to the next.
 
@@ -39,46 +37,41 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
     ({ id }, index) => index >= run.at && run.confirmedGroup?.has(id),
   );
   const confirmedGroup = hasConfirmedStepsLeft ? run.confirmedGroup : null;
-  const batchHosts = batchCandidates(run, step).flatMap((later) => hostsToRead(later));
-  const testsFor = stepTestedInPreCheck(run);
+  // The first traffic test runs while the pre-check reads the hosts.
+  const isLockedPreCheck = run.at === 0 && run.lock.kind === 'held' && step.action.kind === 'check-only';
+  const testsFor = allSteps(run)
+    .slice(run.at, isLockedPreCheck ? 2 : run.at + 1)
+    .findLast(trafficOf);
   return withEffects(
-    {
-      ...withPhase(run, { phase: 'checking', since: now }),
-      confirmedGroup,
-      sharedLook: newSharedLook(run, now),
-    },
+    { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
     recordEffect(run, step),
-    {
-      ...readHostsEffect(step, [...unreadGroupHosts(run, step), ...batchHosts]),
-      ...(testsFor && { testsFor }),
-    },
+    { kind: 'inspect', hosts: hostsToBegin(run, step), ...(testsFor && { testsFor }) },
   );
 };
 
 /** Begins to check a step with what was read and tested at `since` or later. */
 export const checkWithEarlierReadings = (run: Run, step: Step, since: Millis): RunUpdate =>
-  withEffects(withPhase(run, { phase: 'checking', since }), recordEffect(run, step), { kind: 'evaluate' });
+  withEffects(
+    withPhase(run, { phase: 'checking', since }),
+    recordEffect(run, step),
+    ...(trafficOf(step) ? [{ kind: 'inspect', hosts: [], testsFor: step, since } as const] : []),
+    { kind: 'evaluate' },
+  );
 
-/**
- * Begins to check a step: with the readings of the pre-check or those that verified the previous step if possible,
- * otherwise with new ones.
- */
-const beginChecking = (
+/** Begins to check a step: with the readings of the previous one if possible, otherwise with new ones. */
+function beginChecking(
   run: Run,
   step: Step,
   context: CheckContext,
-  previousPhase: StepPhase | undefined,
-): RunUpdate => {
-  if (previousPhase?.phase === 'verifying' && canReuseReadings(run, step, context, previousPhase.since))
-    return checkWithEarlierReadings(run, step, previousPhase.since);
-  // While a step was blocked, a person may have mended something by hand.
-  if (previousPhase?.phase === 'checking' && run.sharedLook && isCoveredBySharedLook(run, step, context)) {
-    // A step with hosts of its own renews their readings, with fewer facts than the pre-check has.
-    const sharedLook = hostsToRead(step).length === 0 ? run.sharedLook : undefined;
-    return checkWithEarlierReadings({ ...run, sharedLook }, step, run.sharedLook.since);
-  }
-  return enterStep(run, context.now);
-};
+  previous: StepPhase | undefined,
+): RunUpdate {
+  // While a step was blocked or asked, a person may have mended something by hand.
+  if (previous?.phase !== 'checking' && previous?.phase !== 'verifying') return enterStep(run, context.now);
+  const { since } = (previous.phase === 'verifying' && previous.readAhead) || previous;
+  return canReuseReadings(run, step, context, since)
+    ? checkWithEarlierReadings(run, step, since)
+    : enterStep(run, context.now);
+}
 
 /**
  * Goes on to the step at `run.at`, from one whose last phase was `previousPhase`. A step that was sent in a batch keeps

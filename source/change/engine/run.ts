@@ -102,6 +102,8 @@ export type StepPhase =
       readonly began?: Millis;
       /** Since when the postconditions pass without a break. Null if they don't pass. */
       readonly heldSince: Millis | null;
+      /** The readings for the next steps, which begin shortly before the result has held for long enough. */
+      readonly readAhead?: { readonly since: Millis; readonly hosts: readonly HostAddress[] };
     })
   /** The step did not reach its result. `changed` says whether its host may have been changed. */
   | (CheckedPhase<'failed'> & {
@@ -209,14 +211,6 @@ export type Run = {
   readonly context: CheckContext | null;
   /** The readings of the plan that was approved. They only serve to show its steps until the hosts are read again. */
   readonly planContext?: CheckContext | null;
-  /** The pre-check's look at the cluster, while the next step may use it, too. See `shared-readings.ts`. */
-  readonly sharedLook?: {
-    readonly since: Millis;
-    /** The steps as they were then, which have decided what was read. */
-    readonly steps: readonly Step[];
-    /** The id of the step whose traffic test began then. */
-    readonly testedStep: string | undefined;
-  };
   /** When and how the run ended, or null while it goes on. */
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };
@@ -284,6 +278,8 @@ export type RunEffect =
       readonly hosts: readonly HostAddress[];
       /** A step whose traffic test must run, too. */
       readonly testsFor?: Step;
+      /** Set if that test may rely on what was read or tested from then on. */
+      readonly since?: Millis;
       /** Set for a mere refresh: a reading or test that is already in progress is not repeated. */
       readonly renews?: true;
     }

@@ -1,45 +1,56 @@
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { hostsToRead, probeOptionsFor, readsAllOf } from '../steps/reads.ts';
-import { type Step, trafficOf } from '../steps/step.ts';
+import { hostsToCompare, hostsToRead, probeOptionsFor, readsAllOf } from '../steps/reads.ts';
+import { commandOf, isAlreadyDone, type Step } from '../steps/step.ts';
+import { batchCandidates } from './batch.ts';
+import { outcomeFromJob } from './job.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
-import { readIntervals } from './step-readings.ts';
+import { maxContextAge, readIntervals, unreadGroupHosts } from './step-readings.ts';
 
-// Between the start of a change and its first question no command is sent. So one look at the cluster, taken under the
-// lock, serves the pre-check, the traffic test that follows it, and the first step. Each still runs all its checks.
+// Until the next command is sent, one reading of a host serves all steps whose facts it has. Each still runs all its checks.
 
-const isAtLockedPreCheck = (run: Run): boolean =>
-  run.at === 0 && run.lock.kind === 'held' && allSteps(run)[0]?.action.kind === 'check-only';
+/** Returns the hosts that must be read before the current step, its group and its batch can be judged. */
+export const hostsToBegin = (run: Run, step: Step): readonly HostAddress[] => [
+  ...new Set([...[step, ...batchCandidates(run, step)].flatMap(hostsToRead), ...unreadGroupHosts(run, step)]),
+];
 
-/** Returns the step whose traffic test runs while the pre-check reads the hosts, if the run is at its pre-check. */
-export function stepTestedInPreCheck(run: Run): Step | undefined {
-  const [, next] = allSteps(run);
-  return isAtLockedPreCheck(run) && next && trafficOf(next) ? next : undefined;
-}
+const sendsNothing = (run: Run, step: Step, context: CheckContext): boolean =>
+  step.action.kind === 'check-only' ||
+  outcomeFromJob(run, step, context) !== null ||
+  isAlreadyDone(step, { ...context, saved: run.saved });
 
-/** Returns what a run notes as it enters a step and reads its hosts: the pre-check's look, or the end of that. */
-export const newSharedLook = (run: Run, now: Millis): Run['sharedLook'] =>
-  isAtLockedPreCheck(run)
-    ? { since: now, steps: allSteps(run), testedStep: stepTestedInPreCheck(run)?.id }
-    : undefined;
+const servesStep = (given: ProbeOptions, run: Run, host: HostAddress, at: number, context: CheckContext) =>
+  readsAllOf(given, probeOptionsFor(allSteps(run), host, at, context));
 
 /**
- * Whether the pre-check has asked for all that this step needs, and its readings are no older than those that a question
- * may show anyway.
+ * Whether the current step can do with what the previous one has read since `since`. A command gets new readings, unless
+ * it is the first, or only writes a file: a write refuses a file that changed after it was read.
  */
-export function isCoveredBySharedLook(run: Run, step: Step, { now, view }: CheckContext): boolean {
-  const look = run.sharedLook;
-  if (look === undefined || now - look.since >= readIntervals.ready * waitFactor(view)) return false;
-  if (trafficOf(step) && step.id !== look.testedStep) return false;
-  const hostsRead = look.steps.slice(0, 1).flatMap(hostsToRead);
-  return hostsToRead(step).every(
-    (host) =>
-      hostsRead.includes(host) &&
-      readsAllOf(
-        probeOptionsFor(look.steps, host, 0, { view }),
-        probeOptionsFor(allSteps(run), host, run.at, { view }),
-      ),
-  );
+export function canReuseReadings(run: Run, step: Step, context: CheckContext, since: Millis): boolean {
+  const isFirst = run.sent.size === 0 && run.doneByHand.size === 0;
+  const maxAge = (isFirst ? readIntervals.ready : maxContextAge) * waitFactor(context.view);
+  // What a restore has to do shows only in a new reading.
+  if (context.now - since >= maxAge || commandOf(step)?.varies) return false;
+  if (!isFirst && !commandOf(step)?.file?.diff && !sendsNothing(run, step, context)) return false;
+  return hostsToBegin(run, step).every((host) => {
+    const reading = context.readings.get(host);
+    return reading?.options && reading.at >= since && servesStep(reading.options, run, host, run.at, context);
+  });
+}
+
+/** Returns the hosts to read while the current step is verified, for the steps after it that send nothing. */
+export function hostsToReadAhead(run: Run, context: CheckContext, at = run.at + 1): readonly HostAddress[] {
+  const [steps, position] = [allSteps(run), { view: context.view, isVerifying: true }];
+  const step = steps[at];
+  const isServed = (host: HostAddress) =>
+    servesStep(probeOptionsFor(steps, host, run.at, position), run, host, at, context);
+  if (!step || commandOf(step)?.varies || !sendsNothing(run, step, context)) return [];
+  if (!hostsToRead(step).every(isServed)) return [];
+  return [
+    ...new Set([...hostsToRead(step), ...hostsToCompare(step), ...hostsToReadAhead(run, context, at + 1)]),
+  ];
 }

@@ -3,10 +3,9 @@ import { slownessOf } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { hostsToRead, readsExtraFacts } from '../steps/reads.ts';
-import { commandOf, isAlreadyDone, type Step, trafficOf } from '../steps/step.ts';
+import { hostsToRead } from '../steps/reads.ts';
+import { type Step, trafficOf } from '../steps/step.ts';
 import type { EffectOf, Run, RunEffect } from './run.ts';
-import { allSteps } from './run-update.ts';
 import { restOfGroup } from './step-groups.ts';
 
 // Decides when the hosts of a step are read, and for how long a reading is valid.
@@ -26,10 +25,10 @@ export const readIntervals = {
   ready: 30_000,
 };
 
-/** Returns the effect that reads the hosts that the step needs, and `more`, and runs its traffic test. */
-export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): EffectOf<'inspect'> => ({
+/** Returns the effect that reads the hosts that the step needs, and runs its traffic test. */
+export const readHostsEffect = (step: Step): EffectOf<'inspect'> => ({
   kind: 'inspect',
-  hosts: [...new Set([...hostsToRead(step), ...more])],
+  hosts: hostsToRead(step),
   ...(trafficOf(step) && { testsFor: step }),
 });
 
@@ -92,22 +91,4 @@ export const renewReadingsEffects = (
   const needsTest = trafficOf(step) !== undefined && isStale(testEndedAt, maxTestAge);
   if (hosts.length === 0 && !needsTest) return [];
   return [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }];
-};
-
-/**
- * Whether this step can reuse the readings that have just verified the previous one, which were taken after `since`.
- * That is safe if it has nothing to do, or only writes a file: a write refuses a file that changed after it was read.
- */
-export const canReuseReadings = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
-  const previous = allSteps(run)[run.at - 1];
-  const isSameGroup = step.group !== undefined && step.group.id === previous?.group?.id;
-  if (!isSameGroup || step.on !== previous?.on) return false;
-  const areTooOld = context.now - since > maxContextAge;
-  if (areTooOld || !areHostsReadSince(step, context, since)) return false;
-  const hasAllReadings = hostsToRead(step).length > 0 && unreadGroupHosts(run, step).length === 0;
-  // A step that restores DNS names and addresses after a restart always gets new readings.
-  if (!hasAllReadings || commandOf(step)?.varies) return false;
-  if (isAlreadyDone(step, { ...context, saved: run.saved })) return true;
-  const writesFile = commandOf(step)?.file?.diff !== undefined;
-  return writesFile && !readsExtraFacts(step);
 };

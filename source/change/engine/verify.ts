@@ -33,6 +33,7 @@ import {
   withEffects,
   withPhase,
 } from './run-update.ts';
+import { hostsToReadAhead } from './shared-readings.ts';
 import { skipStep } from './skip-step.ts';
 import { markStepFailed, markStepUncertain } from './step-problems.ts';
 import {
@@ -205,10 +206,10 @@ const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   return [{ kind: 'inspect', hosts: [], testsFor: nextTestStep, renews: true }];
 };
 
-/**
- * Marks a step whose postconditions pass as done, if they have passed for long enough and the lock is held. Otherwise
- * it keeps watching.
- */
+/** How long before the end of a watch the next steps get their readings. Earlier ones might miss what it is watched for. */
+const READ_AHEAD: Millis = 1_000;
+
+/** Marks a step whose postconditions pass as done, once they have passed for long enough and the lock is held. */
 function finishOnceStable(
   run: Run,
   step: Step,
@@ -219,18 +220,24 @@ function finishOnceStable(
 ): RunUpdate {
   const { now } = context;
   // During a long gap between two contexts the checks may have failed unseen, so the wait starts over.
-  const hasLongGap = timeSinceLastContext > maxContextAge;
-  const startsWaiting = hasLongGap || phase.heldSince === null;
-  const passingSince = hasLongGap ? now : (phase.heldSince ?? now);
-  const remaining = passingSince + stableTime(step, context) - now;
-  const isStable = remaining <= 0;
-  if (isStable && run.lock.kind === 'held') return markStepVerified(run, step, context, false, phase.checks);
-  const watching = withPhase(run, { ...phase, heldSince: passingSince });
-  if (startsWaiting && !isStable) {
-    const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
-    return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);
+  const heldBefore = timeSinceLastContext > maxContextAge ? null : phase.heldSince;
+  const [heldSince, holdTime] = [heldBefore ?? now, stableTime(step, context)];
+  const remaining = heldSince + holdTime - now;
+  const effects = [...readEffects];
+  let readAhead = heldBefore === null ? undefined : phase.readAhead;
+  if (heldBefore === null && holdTime > 0)
+    effects.push(...earlyTestEffects(run, step), { kind: 'evaluate', after: remaining - READ_AHEAD });
+  else if (!readAhead && holdTime > 0 && remaining <= READ_AHEAD) {
+    readAhead = { since: now, hosts: hostsToReadAhead(run, context) };
+    effects.push(
+      { kind: 'inspect', hosts: readAhead.hosts },
+      { kind: 'evaluate', after: Math.max(0, remaining) },
+    );
   }
-  return [watching, readEffects];
+  const watching = withPhase(run, { ...phase, heldSince, readAhead });
+  const isRead = !readAhead || areHostsReadSince(step, context, readAhead.since, readAhead.hosts);
+  const isOver = remaining <= 0 && isRead && run.lock.kind === 'held';
+  return isOver ? markStepVerified(watching, step, context, false, phase.checks) : [watching, effects];
 }
 
 /**

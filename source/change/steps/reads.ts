@@ -47,8 +47,12 @@ export const hostsToVerify = memoize((step: Step): readonly HostAddress[] => {
   return hostsToRead(step).filter((host) => needed.includes(host) || stepHosts(step).includes(host));
 });
 
-/** Whether the step needs more than the usual facts of any host. */
-export const readsExtraFacts = (step: Step): boolean => stepReads(step).some(isExtraRead);
+/** Returns the hosts whose readings tell whether an earlier traffic test still holds for this step. */
+export function hostsToCompare(step: Step): readonly HostAddress[] {
+  const traffic = trafficOf(step);
+  if (!traffic?.mayReuse) return [];
+  return traffic.only === undefined ? traffic.hosts : [traffic.only];
+}
 
 /**
  * Groups the extra reads of all steps by host. `isUsedEarly` marks those that must already be fetched during earlier

@@ -44,8 +44,10 @@ export const startChangePolls = (session: PolledSession, clock: Clock, onNewView
     });
   };
 
-  const haveAllAnswered = () =>
-    hostsOfChange(session.snapshot().view).every((host) => isPolledSince(host, polledAt));
+  // A weave that is stopped, as on a host that has left, gives no report however long one waits.
+  const hasAnswered = (host: HostState) =>
+    host.poll?.kind === 'silent' ? host.poll.at >= polledAt : isPolledSince(host, polledAt);
+  const haveAllAnswered = () => hostsOfChange(session.snapshot().view).every(hasAnswered);
 
   const unsubscribe = session.subscribe(() => {
     if (awaitsPoll && haveAllAnswered()) {

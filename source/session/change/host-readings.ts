@@ -1,6 +1,6 @@
 import type { Clock, Millis } from '../../base/time.ts';
+import type { StepReading } from '../../change/checks/check.ts';
 import { showsPath } from '../../change/checks/network/tested-path.ts';
-import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
 /**
@@ -14,13 +14,13 @@ const restAfter = (took: Millis): Millis => Math.min(took / 4, 10_000);
  * these. It calls `onReading` whenever a host has answered, unless the change has ended.
  */
 export const createHostReadings = (
-  readHost: (host: HostAddress) => Promise<HostReading>,
+  readHost: (host: HostAddress) => Promise<StepReading>,
   clock: Clock,
   hasEnded: () => boolean,
   onReading: () => void,
 ) => {
-  const readings = new Map<HostAddress, HostReading>();
-  const readingsWithPath = new Map<HostAddress, HostReading>();
+  const readings = new Map<HostAddress, StepReading>();
+  const readingsWithPath = new Map<HostAddress, StepReading>();
   const underWay = new Set<HostAddress>();
   const readAgain = new Set<HostAddress>();
   const restsUntil = new Map<HostAddress, Millis>();

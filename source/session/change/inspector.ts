@@ -1,11 +1,10 @@
 import type { Clock, Millis } from '../../base/time.ts';
-import type { CheckContext } from '../../change/checks/check.ts';
+import type { CheckContext, StepReading } from '../../change/checks/check.ts';
 import { lookUpHost } from '../../change/checks/host-lookup.ts';
 import type { EffectOf, Run } from '../../change/engine/run.ts';
 import { watchedHosts } from '../../change/engine/watched-hosts.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { createEmitter, waitUntil } from '../emitter.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
@@ -21,7 +20,7 @@ export type InspectorParts = {
   readonly session: PolledSession;
   readonly clock: Clock;
   /** Reads the facts of a host. It never rejects: a failure is a reading, too. */
-  readonly readHost: (host: HostAddress, position: ReadPosition) => Promise<HostReading>;
+  readonly readHost: (host: HostAddress, position: ReadPosition) => Promise<StepReading>;
   /** Null for a plan. */
   readonly changing: { readonly lock: HeldLock; readonly testTraffic: TrafficTester } | null;
 };
@@ -75,7 +74,7 @@ export const startInspector = (
     });
   };
 
-  const readForCurrentStep = (host: HostAddress): Promise<HostReading> => {
+  const readForCurrentStep = (host: HostAddress): Promise<StepReading> => {
     const { at, saved, phases } = currentRun();
     return readHost(host, {
       at,
@@ -119,10 +118,10 @@ export const startInspector = (
      * Reads `hosts`, polls the cluster, and runs the traffic test of the step `testsFor`. `renews`: it is only a
      * periodic refresh. `isRetry`: a person has asked for it, and gets a new test and a new login.
      */
-    inspect: ({ hosts, testsFor, renews }: EffectOf<'inspect'>, isRetry: boolean): void => {
+    inspect: ({ hosts, testsFor, renews, since }: EffectOf<'inspect'>, isRetry: boolean): void => {
       if (isRetry) traffic.invalidate();
       // To reuse an earlier result, the test needs readings and a poll from after its call. So it is called first.
-      if (testsFor) void traffic.test(testsFor, renews);
+      if (testsFor) void traffic.test(testsFor, renews, since);
       readings.read(hosts, renews);
       polls.poll({ renews, isRetry });
     },

@@ -3,7 +3,7 @@ import type { CheckContext } from '../../change/checks/check.ts';
 import { withoutLeftOutHosts } from '../../change/checks/host-lookup.ts';
 import { isPathAsTested } from '../../change/checks/network/tested-path.ts';
 import type { StepTraffic } from '../../change/steps/action.ts';
-import { hostsToRead } from '../../change/steps/reads.ts';
+import { hostsToCompare, hostsToRead } from '../../change/steps/reads.ts';
 import { type Step, trafficOf } from '../../change/steps/step.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
@@ -74,6 +74,7 @@ export const createStepTraffic = ({
   let lastPassed: PassedTest | null = null;
   let invalidatedAt = Number.NEGATIVE_INFINITY;
   let isRunning = false;
+  let lastBegun: { readonly step: string; readonly at: Millis } | undefined;
   let queued: { readonly step: Step; readonly askedAt: Millis } | null = null;
 
   /** Returns the last test if its result still holds for this step, and otherwise null. */
@@ -90,8 +91,10 @@ export const createStepTraffic = ({
     if (isTooOld || !coversSameHosts()) return null;
 
     // Compare new readings with those from the time of the test. The step reads its own hosts anyway.
-    const hosts = traffic.only === undefined ? request.hosts : [traffic.only];
-    read(hosts.filter((id) => !hostsToRead(step).includes(id)));
+    const hosts = hostsToCompare(step).filter((id) => request.hosts.includes(id));
+    const isReadAlready = (id: HostAddress) =>
+      (context().readings.get(id)?.at ?? Number.NEGATIVE_INFINITY) >= askedAt;
+    read(hosts.filter((id) => !hostsToRead(step).includes(id) && !isReadAlready(id)));
     const isRead = await untilKnown(hosts, askedAt);
     // During the wait, a host may have begun or ceased to answer, so the hosts are compared again.
     if (!isRead || !coversSameHosts()) return null;
@@ -125,6 +128,7 @@ export const createStepTraffic = ({
     }
     isRunning = true;
     const at = clock.now();
+    lastBegun = { step: step.id, at };
     const reusedTest = traffic.mayReuse && !isRefresh ? await findReusableTest(step, traffic, askedAt) : null;
     latestResult = { step: step.id, at, test: reusedTest ?? (await sendPackets(traffic, tester)) };
     isRunning = false;
@@ -135,7 +139,11 @@ export const createStepTraffic = ({
   };
 
   return {
-    test: testStep,
+    /** Like `testStep`. A test of this step that has begun at `since` or later will do. */
+    test: async (step: Step, isRefresh?: boolean, since?: Millis): Promise<void> => {
+      const hasBegun = since !== undefined && lastBegun?.step === step.id && lastBegun.at >= since;
+      if (!hasBegun) await testStep(step, isRefresh, since);
+    },
     last: () => latestResult,
     /** Notes that traffic may have changed, so that no test that has begun until now is used again. */
     invalidate: () => {

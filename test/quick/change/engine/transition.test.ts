@@ -71,6 +71,7 @@ const procedureOf = (...steps: Step[]): Procedure => ({
   hosts: [],
   initialState: {},
   turns: () => [],
+  readOptions: () => ({}),
   readHost: () => ({ ...command('inspect'), effect: 'reads' }),
   steps: () => steps,
 });
@@ -146,11 +147,71 @@ const resume = (steps: readonly Step[], id: string, sent: LockStep['sent'] = 'ea
     ),
   );
 
-it('asks for a poll at the moment when a result will have held for long enough', () => {
-  const d = sent(stepOf('a', stableFor(5_000)));
-  d.ends();
-  expect(d.see()).toEqual([{ kind: 'evaluate', after: 5_000 }]);
-  expect(d.see()).toEqual([]);
+describe('the end of a watch', () => {
+  const [h1, h2] = [host('h1'), host('h2')];
+  const checking = (reads: Step['reads']) => stepOf('b', { on: null, action: { kind: 'check-only' }, reads });
+  const bothRead = (at: number, options = {}) =>
+    ['h1', 'h2'].map((name) => ({ ...inspectionOf(name, { at }), options }));
+  /** The result of step `a` has held since 400, and is watched for 5 s. */
+  const watched = (...later: Step[]) => {
+    // The first step of a change would read the facts of all later ones.
+    const d = start(stepOf('done'), stepOf('a', stableFor(5_000)), ...later);
+    d.see(todo, 0);
+    d.see(todo);
+    d.confirm();
+    d.ends();
+    expect(d.see({ 'b-after': 'block' })).toEqual([{ kind: 'evaluate', after: 4_000 }]);
+    expect(d.see({ 'b-after': 'block' })).toEqual([]);
+    return d;
+  };
+
+  it.each<[string, Step, readonly string[]]>([
+    ['for a check that follows', checking(readsOn([h1, h2])), [h1, h2]],
+    ['not for a check that needs more facts', checking(readsOn([h1, h2], 'names')), []],
+    ['not for a command', stepOf('b', readingHosts([h1, h2])), []],
+  ])('reads hosts a second ahead, %s', (_, next, hosts) => {
+    expect(watched(next).see({ 'b-after': 'block' }, 3_900)).toEqual([
+      { kind: 'inspect', hosts },
+      { kind: 'evaluate', after: 1_000 },
+    ]);
+  });
+
+  it('waits for those readings, and the check then needs no others', () => {
+    const d = watched(checking(readsOn([h1, h2])));
+    d.see({}, 3_900);
+    d.see({}, 1_000, bothRead(4_399));
+    expect([d.run().at, d.phase()]).toEqual([1, 'verifying']);
+    d.see({}, 100, bothRead(4_400));
+    expect([d.at(), d.effects()]).toEqual([
+      { phase: 'checking', since: 4_400 },
+      ['journal', 'record', 'evaluate'],
+    ]);
+  });
+
+  it('is not brought forward by readings that come early', () => {
+    const d = watched(checking(readsOn([h1, h2])));
+    d.see({}, 3_900);
+    d.see({}, 999, bothRead(4_400));
+    expect([d.run().at, d.phase()]).toEqual([1, 'verifying']);
+  });
+
+  it('reads again if the result has broken off meanwhile', () => {
+    const d = watched(checking(readsOn([h1, h2])));
+    d.see({}, 3_900);
+    d.see(todo, 100, bothRead(4_400));
+    d.see({}, 100, bothRead(4_400));
+    expect(d.see({}, 4_000, bothRead(4_400))[0]).toEqual({ kind: 'inspect', hosts: [h1, h2] });
+  });
+
+  it.each([
+    ['lack some of its facts', 1_000, { files: true }],
+    ['are 10 s old', 10_000, {}],
+  ])('leaves the check to read for itself if the readings %s', (_, delay, options) => {
+    const d = watched(checking(readsOn([h1, h2])));
+    d.see({}, 3_900);
+    d.see({}, delay, bothRead(4_400, options));
+    expect([d.run().at, d.effects()]).toEqual([2, ['journal', 'record', 'inspect']]);
+  });
 });
 
 describe('a step starts', () => {
@@ -250,7 +311,7 @@ describe('a step starts', () => {
     const d = start(stepOf('a'), stepOf('b'));
     d.see();
     expect(d.run().phases[0]).toEqual({ phase: 'done', already: true });
-    expect([d.effects(), d.ran]).toEqual([['journal', 'record', 'inspect'], []]);
+    expect([d.effects(), d.ran]).toEqual([['journal', 'record', 'evaluate'], []]);
   });
 
   it('never in a plan', () => {

@@ -74,6 +74,7 @@ const open = ({
     hosts: names.map(peer),
     initialState: {},
     turns: () => [],
+    readOptions: unexpected,
     readHost: unexpected,
     steps: () => steps ?? [look],
   };

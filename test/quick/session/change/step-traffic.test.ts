@@ -69,6 +69,15 @@ it('uses a test again whose result still holds', async () => {
   expect([world.tests, traffic.last()?.step]).toEqual([1, 'final']);
 });
 
+it.each([
+  ['has begun since then', 100_000, 1],
+  ['is older', 100_001, 2],
+])('a step that may rely on earlier work, and whose own test %s', async (_, since, tests) => {
+  const { world, traffic } = await afterOneTest();
+  await traffic.test(stepOf('first', false), false, since);
+  expect(world.tests).toBe(tests);
+});
+
 it.each<[string, (tested: Tested) => unknown]>([
   ['a minute has passed', ({ advance }) => advance(51_000)],
   ['a command may have changed the traffic', ({ traffic }) => traffic.invalidate()],
