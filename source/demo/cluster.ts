@@ -56,7 +56,6 @@ export type DemoHost = {
   readonly identity: string;
 };
 
-/** A running demo cluster. */
 export type DemoCluster = {
   /** Config file for the console. */
   readonly configFile: string;

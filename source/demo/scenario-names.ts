@@ -25,10 +25,8 @@ export const scenarioDescriptions = {
   big: 'a healthy cluster of 100 peers',
 } as const;
 
-/** The name of one of the demo's scenarios. */
 export type ScenarioName = keyof typeof scenarioDescriptions;
 
-/** The names of all scenarios. */
 export const scenarioNames = Object.keys(scenarioDescriptions) as readonly ScenarioName[];
 
 /** The number of containers on each peer of a demo that has some, unless `--containers` says otherwise. */

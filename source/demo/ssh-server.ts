@@ -36,7 +36,6 @@ export type RunningCommand = { readonly signal: (name: string) => void; readonly
 /** The sshd of one host. */
 export type SshServer = ReturnType<typeof createSshServer>;
 
-/** Whether a login has the expected user and key. */
 const mayLogIn = (context: AuthContext, { user, clientKey }: SshServerOptions): boolean => {
   if (context.method !== 'publickey' || context.username !== user) return false;
   const key = ssh2.utils.parseKey(clientKey.public);

@@ -72,7 +72,6 @@ export class Testbed {
     return machine;
   }
 
-  /** The addresses of the peers. */
   get addresses(): string[] {
     return this.peers.map(({ host }) => host.address);
   }

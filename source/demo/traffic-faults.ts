@@ -40,7 +40,6 @@ const rebootWithSettings = (machine: Machine, text: string): void => {
   machine.reboot();
 };
 
-/** Returns the action that changes the path of traffic on a host. */
 const changePath = (change: Partial<Host['path']>) => (machine: Machine) =>
   void Object.assign(machine.host.path, change);
 

@@ -45,7 +45,6 @@ const listFiles = (folder: string, { cluster }: Cluster) =>
     .filter((name) => name.endsWith('.json') && name.startsWith(`${digest(cluster)}-`))
     .map((name) => join(folder, name));
 
-/** Reads the valid files of all clusters with this name. */
 const readFiles = (folder: string, cluster: Cluster) =>
   listFiles(folder, cluster).flatMap((path) => {
     const stored = attempt(() =>

@@ -30,7 +30,6 @@ const planChecksum = (plan: object): string => {
   return createHash('sha256').update(text.normalize()).digest('hex');
 };
 
-/** Returns a plan with its checksum. */
 export const withChecksum = (plan: Omit<PlanDocument, 'checksum'>): PlanDocument => ({
   ...plan,
   checksum: planChecksum(plan),

@@ -191,11 +191,9 @@ export const findingAbout = <Id extends string>(
   return ids.length === 0 ? [] : [{ severity: 'warning', ...given, peers: ids }];
 };
 
-/** Returns the members for which a rule has this result. */
 export const ruleHosts = ({ results }: FindingContext, rule: Rule, state: RuleResult['state']) =>
   hostsInState(results.get(rule.id), state);
 
-/** Whether a rule fails for any of these peers. */
 export const ruleFailsOn = (context: FindingContext, rule: Rule, peers: readonly HostAddress[]): boolean =>
   ruleHosts(context, rule, 'problem').some((id) => peers.includes(id));
 
@@ -212,7 +210,6 @@ export const inConfigOrder = (
 export const membersWhere = ({ peers }: FindingContext, is: (peer: Member) => boolean) =>
   peers.filter(is).map(({ id }) => id);
 
-/** Finds the member with this address. */
 export const findMember = ({ peers }: FindingContext, id: HostAddress | null | undefined) =>
   peers.find((peer) => peer.id === id);
 
@@ -254,7 +251,6 @@ export const toMissingLink = (context: FindingContext, link: BrokenLink): Missin
     atFault: [suspectEnd(context, link)],
   };
 
-/** Returns the peers that are at fault for any of these links. */
 export const peersAtFault = (context: FindingContext, links: readonly (BrokenLink | MissingLink)[]) => {
   const missingLinks = links.map((link) => ('ends' in link ? link : toMissingLink(context, link)));
   const ends = missingLinks.flatMap(({ atFault }) => atFault);
@@ -282,7 +278,6 @@ export const fixCommand = ({ kind, target: given, args = [] }: Fix, view?: Clust
   return consoleCommand(command, ...flags, ...(target ? [hostRef(target)] : []), ...args);
 };
 
-/** The most commands that advice lists. */
 const MAX_COMMANDS = 10;
 
 /** Returns advice that ends in commands to paste, each on a line of its own. */

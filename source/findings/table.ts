@@ -326,7 +326,6 @@ export const findingTable = {
 /** The kind of problem that a finding reports. */
 export type FindingId = keyof typeof findingTable;
 
-/** Returns the traits of a finding. */
 export const traitsOf = ({ id }: { readonly id: FindingId }): Traits => findingTable[id];
 
 /** A function that reports findings. Its file can't import the table, so its ids are type-checked in these lists. */

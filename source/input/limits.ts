@@ -40,6 +40,5 @@ export const fileLimits = {
 export const formatLimit = ({ bytes }: FileLimit): string =>
   bytes % MB === 0 ? `${bytes / MB} MB` : `${bytes / KIB} KiB`;
 
-/** Returns the error for a file that is larger than its limit. */
 export const tooLargeError = (limit: FileLimit): Error =>
   new Error(`it is too large: the limit is ${formatLimit(limit)}`);

@@ -20,7 +20,6 @@ export const blockBriefly = (): void => void Atomics.wait(new Int32Array(new Sha
 /** How long a pipe may be without a writer, in ms. A shell may start the writer after us. */
 const WRITER_TIME = 2_000;
 
-/** Reads a pipe to its end. */
 const readPipe = (file: number, limit: FileLimit): Buffer => {
   const { bytes, pipeTime = 0 } = limit;
   const began = performance.now();

@@ -6,7 +6,6 @@ import { loggedAddressChange, loggedDowntime, loggedJointOutage, loggedOutage } 
 // The format of the journal: the log that this machine keeps of a change, with one JSON entry
 // on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
 
-/** The id of a step. */
 const step = z.string();
 const text = z.string();
 /** The sentences that give the evidence for a result. */

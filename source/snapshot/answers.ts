@@ -33,7 +33,6 @@ export const storedReport = (poll: PollResult, json: string): SnapshotHost['repo
   return poll.kind === 'garbled' ? { via, garbled: poll.why } : { via, took: Math.round(poll.took), json };
 };
 
-/** Restores the result of a poll from a host in a snapshot. */
 export const restorePoll = ({ report }: SnapshotHost): PollResult => {
   if ('problem' in report) return { kind: 'silent', at: 0, why: report.problem };
   if ('garbled' in report) return { kind: 'garbled', at: 0, via: report.via, why: report.garbled };
@@ -70,7 +69,6 @@ export const storedLock = (outcome: Outcome): SnapshotHost['lock'] => {
     : { lines: lines.slice(0, at), record: lines.slice(at + 1).join('\n') };
 };
 
-/** Restores the outcome of the command that reads the lock from a host in a snapshot. */
 export const restoreLockOutcome = ({ lock }: SnapshotHost): Outcome => {
   if ('problem' in lock) return { kind: 'unsent', why: lock.problem };
   const record = lock.record === null ? [] : [RECORD_FOLLOWS, lock.record];

@@ -20,7 +20,6 @@ const lastLevel = 3;
 
 const shownText = ({ texts, level = 0 }: Part): string => texts[Math.min(level, texts.length - 1)] ?? '';
 
-/** Returns a part that is shortened to at least this level. */
 export const atLevel = (part: Part, level: number): Part => ({
   ...part,
   level: Math.max(part.level ?? 0, level),

@@ -30,7 +30,6 @@ export const textWidth = (paneWidth: number): number => Math.max(1, paneWidth - 
 /** Returns the width that all panes of a row share, in a terminal of this width. */
 export const usableWidth = (columns: number): number => Math.max(8, columns - 2);
 
-/** Returns the lines that a pane takes. */
 export const paneHeight = ({ frame, lines }: PaneContent): number =>
   lines.length + (frame === 'none' ? 0 : frameHeight);
 
@@ -47,7 +46,6 @@ export const mainPaneWidth = (columns: number): number =>
     ? usableWidth(columns)
     : Math.min(maxMainPaneWidth, usableWidth(columns) - minSidePaneWidth);
 
-/** Returns the width of the text in the main pane. */
 export const mainTextWidth = (columns: number): number => textWidth(mainPaneWidth(columns));
 
 /** Returns the width of the pane beside the main pane. */
@@ -62,7 +60,6 @@ export const mainPane = (
   lines: readonly Line[],
 ): PaneContent => ({ title, tone, lines, frame: 'heavy', width: mainPaneWidth(columns) });
 
-/** Creates a pane with a thin frame. */
 export const thinPane = (title: string, width: number, lines: readonly Line[]): PaneContent => ({
   title,
   width,
@@ -92,6 +89,5 @@ export const separated = (...groups: readonly (readonly Line[])[]): readonly Lin
     .filter((lines) => lines.length > 0)
     .flatMap((lines, index) => (index === 0 ? lines : [blank, ...lines]));
 
-/** Whether a title fits into the frame of a pane of this width. */
 export const fitsTitle = (title: string, paneWidth: number): boolean =>
   lineWidth(line(` ${title} `)) <= textWidth(paneWidth);

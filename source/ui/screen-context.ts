@@ -39,7 +39,6 @@ export type ScreenContext = {
   readonly state: UiState;
 };
 
-/** Returns the dialog that is open, or null. */
 export const currentDialog = ({ state: { at } }: ScreenContext): Dialog | null =>
   at.screen === 'dialog' ? at.dialog : null;
 

@@ -139,9 +139,7 @@ export const moveBy = (by: number): Update => move((position) => position + by);
 /** Moves the cursor of the dashboard, or scrolls, by this many pages. Pages overlap by one line. */
 export const pageBy = (by: number): Update =>
   move((position, { page }) => position + by * Math.max(1, page - 1));
-/** Moves to the first peer or line. */
 export const toTop: Update = move(() => 0);
-/** Moves to the last peer or page. */
 export const toEnd: Update = move(() => lastPage);
 /** Scrolls the table of links sideways by this many columns. */
 export const scrollColumnsBy =

@@ -80,7 +80,6 @@ const COMMON_PROGRAM = anyOf(`
 
 /** Matches the first word of a command, with the prefixes of systemd: a path, or a common program. */
 export const PROGRAM_WORD = `^[-@:+!]*(${PROGRAM_PATH}|${COMMON_PROGRAM})$`;
-/** Matches the name of a systemd unit. */
 export const UNIT_NAME = '^[A-Za-z0-9_.@%-]+[.](service|target|socket|mount|timer|path|slice|device)$';
 
 /** Options of the `weave` script and of weaver whose value is the next word. The same in 2.8.1 and 2.9.0. */

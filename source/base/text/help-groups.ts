@@ -19,7 +19,6 @@ const helpGroups = {
   'Set-up': ['create', 'prime', 'adopt', 'config', 'completion', 'demo', 'help'],
 };
 
-/** The title of a group. */
 export type HelpGroup = keyof typeof helpGroups;
 
 /** The titles of the groups, in their order. */

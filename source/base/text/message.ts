@@ -21,7 +21,6 @@ export type Message = string | { readonly parts: readonly Part[] };
 
 const isHost = (part: Part): part is HostPart => typeof part !== 'string' && part.kind === 'host';
 
-/** Returns the parts of a message. */
 export const partsOf = (message: Message): readonly Part[] =>
   typeof message === 'string' ? [message] : message.parts;
 
@@ -39,7 +38,6 @@ function toMessage(parts: readonly Part[]): Message {
   return parts.length <= 1 && typeof first === 'string' ? first : { parts };
 }
 
-/** Joins messages into one. */
 export const joinMessages = (messages: readonly Message[], separator = ' '): Message => {
   const parts: Part[] = [];
   messages.forEach((message, at) => {
@@ -101,7 +99,6 @@ export const commandLines = (commands: readonly PastedCommand[]): Message => ({
   ),
 });
 
-/** Whether a message has a part of one of these kinds. */
 export const hasPart = (message: Message, ...kinds: readonly Exclude<Part, string>['kind'][]): boolean =>
   partsOf(message).some((part) => typeof part !== 'string' && kinds.includes(part.kind));
 
@@ -118,7 +115,6 @@ export const messageKey = (
     return holdsHostAddress && value === except ? '' : value;
   });
 
-/** Returns each of the messages once. */
 export const uniqueMessages = (messages: readonly Message[]): readonly Message[] => [
   ...new Map(messages.map((message) => [messageKey(message), message])).values(),
 ];

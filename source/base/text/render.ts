@@ -79,7 +79,6 @@ export const dropStart = (prose: Prose, count: number): Prose => ({
 const movedCommands = ({ commands = [] }: Prose, by: number): readonly CommandRange[] =>
   commands.map(({ start, end, endsLine }) => ({ start: start + by, end: end + by, endsLine }));
 
-/** Appends prose to other prose. */
 export const appendProse = (first: Prose, second: Prose): Prose => {
   const text = first.text + second.text;
   if (!second.commands) return { ...first, text };

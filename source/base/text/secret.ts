@@ -18,7 +18,6 @@ export class Secret {
     return this.#text;
   }
 
-  /** Whether both secrets have the same text. */
   same(other: Secret): boolean {
     return this.#text === other.#text;
   }

@@ -38,7 +38,6 @@ export const commandKinds = changeKinds.filter(
   (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
 );
 
-/** Maps the command name of each change to its kind. */
 export const changeKindsByCommand = new Map(commandKinds.map((kind) => [procedures[kind].command, kind]));
 
 const createsCluster = (kind: ChangeKind): boolean => procedures[kind].members === 'new';
@@ -66,7 +65,6 @@ export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<strin
   return options;
 };
 
-/** Adds the options of these procedures to a command. */
 export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[]): Command => {
   for (const { syntax, description, conflicts = [] } of declaredOptions(kinds).values()) {
     const option = new Option(syntax, description).conflicts([...conflicts]);

@@ -27,7 +27,6 @@ import { resolveParams } from './resolve-params.ts';
 /** A planned change: its steps, and the state of the hosts against which its checks run. */
 type Plan = { readonly procedure: Procedure; readonly context: CheckContext };
 
-/** A plan with the state of the cluster's lock. */
 export type PlanWithLock = Plan & {
   readonly lock: LockView;
   /** The command line of the change, with addresses for the hosts: `['restart', '10.0.0.12']`. */

@@ -140,7 +140,6 @@ function unfinishedLines({ lock }: ExitState, clusterOptions: ClusterOptions): r
   return [`A change of ${lock.record?.who} is unfinished.`, ...resumeAdvice(clusterOptions)];
 }
 
-/** Summarizes a change that ran to its end. */
 function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: readonly string[]): ExitSummary {
   const problems = record?.problems;
   const result = problems ? record.result : 'done';

@@ -19,7 +19,6 @@ type FullScreen = {
   readonly show: (terminal: TerminalProps, shell: ClusterProps['shell']) => Promise<void>;
   /** Prints what is unfinished, and returns the exit code. It also runs after a signal, and if a screen failed. */
   readonly report: () => Promise<number> | number;
-  /** Closes the connections. */
   readonly stop: () => Promise<unknown>;
 };
 

@@ -65,7 +65,6 @@ export const wrapForTerminal = (lines: readonly OutputLine[], columns = process.
     typeof line !== 'string' && line.isCommand ? formatLine(line) : wrapLine(line, columns),
   );
 
-/** The signals that end the program. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /**

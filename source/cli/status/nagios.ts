@@ -102,7 +102,6 @@ export const checkResult = (clusters: readonly CheckedCluster[], { isAll = false
   return pluginResult(judged[0]?.state ?? 'UNKNOWN', texts.join('; '), data);
 };
 
-/** Prints the result of a monitoring plugin, and returns its exit code. */
 export const printPluginResult = ({ line, code }: PluginResult): number => {
   process.stdout.write(`${line}\n`);
   return code;

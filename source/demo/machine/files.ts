@@ -83,7 +83,6 @@ export class HostFiles {
     mkdirSync(this.path(hostPath), { recursive: true, mode });
   }
 
-  /** Creates or replaces a symlink. */
   link(hostPath: string, to: string): void {
     const path = this.path(hostPath);
     mkdirSync(dirname(path), { recursive: true });

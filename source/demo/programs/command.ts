@@ -3,7 +3,6 @@ import type { Machine } from '../machine/machine.ts';
 /** The exit code and the output of a simulated program. */
 export type Result = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
-/** Builds the result of a simulated program. */
 export const result = (code: number, stdout = '', stderr = ''): Result => ({ code, stdout, stderr });
 
 /** Builds a result with this exit code and one message on stderr. */

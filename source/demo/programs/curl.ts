@@ -6,7 +6,6 @@ import { standInScript } from '../sandbox/scripts.ts';
 import { runningWeaver } from '../world/host.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
-/** The exit codes of curl. */
 const EXIT = { unresolved: 6, refused: 7, httpError: 22, timeout: 28, unknownOption: 48 };
 
 /** Answers one kind of URL. `format` is the value of `-w`, and `wait` waits until curl would give up. */

@@ -1,7 +1,6 @@
 import { lines, optionValue, result, type StandIn } from './command.ts';
 import { findService } from './services.ts';
 
-/** The simulated hostname. */
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
 
 /** Lists the boots as `journalctl --list-boots --utc` does, without their ids and ends. */

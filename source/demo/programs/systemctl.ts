@@ -163,7 +163,6 @@ const controlWeave: StandIn = async (machine, args) => {
   }
 };
 
-/** The simulated systemctl. */
 export const systemctl: StandIn = (machine, args) => {
   if (args[0] === 'show') return show(machine, args);
   if (args[0] === 'list-sockets') return result(0, '/run/docker.sock docker.socket docker.service\n');

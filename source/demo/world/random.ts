@@ -20,7 +20,6 @@ export const seededRandom = (seed: number) => {
     hex: (length: number) => Array.from({ length }, () => below(16).toString(16)).join(''),
     /** low <= x < high. */
     between: (low: number, high: number) => low + next() * (high - low),
-    /** A shuffled copy. */
     shuffle: <T>(items: Iterable<T>): T[] =>
       [...items]
         .map((item) => ({ item, order: next() }))

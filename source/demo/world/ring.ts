@@ -56,7 +56,6 @@ export const seedRing = (range: Range, electorate: readonly PeerRef[]): Ring => 
   return { range, seeds, tokens, nicknames: new Map(seeds.map(({ name, nickname }) => [name, nickname])) };
 };
 
-/** Returns the tokens of a ring, each with its number of addresses. */
 export const tokensWithSize = (ring: Ring): readonly (Token & { readonly size: number })[] =>
   ring.tokens.map((token, index) => {
     const next = ring.tokens[index + 1]?.start ?? ring.range.start + ring.range.size;

@@ -68,7 +68,6 @@ const reportWrongQuorum = (context: FindingContext, peer: Member) => {
   });
 };
 
-/** Reports that nobody has run prime. */
 const reportIdle = (context: FindingContext) => {
   if (context.quorum.ipam.phase !== 'idle') return [];
   const { configured: memberCount, cliques } = context.quorum.mesh;

@@ -27,7 +27,6 @@ const HEADLINES = {
   unknown: 'not known',
 } as const;
 
-/** The answers to a connection test. */
 export const connectionAnswers = Object.keys(HEADLINES) as (keyof typeof HEADLINES)[];
 
 /** The answer to a connection test, for people and for JSON. */

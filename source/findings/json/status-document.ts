@@ -60,7 +60,6 @@ export function statusDocument(view: ClusterView, { at, now, lock, advise }: Sta
   };
 }
 
-/** Returns a finding as the JSON output has it. */
 export const findingDocument = (view: ClusterView, finding: Finding): StatusDocument['findings'][number] => {
   const { id, severity, title, because, blocked, fix } = finding;
   const change = fix && { kind: fix.kind, target: fix.target, ...(fix.args && { args: [...fix.args] }) };

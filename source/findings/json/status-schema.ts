@@ -87,7 +87,6 @@ const fix = z
   })
   .optional();
 
-/** The schema of a finding in JSON output. */
 export const findingSchema = z.object({
   id: z.string(),
   severity: z.enum(['info', 'warning', 'critical']),

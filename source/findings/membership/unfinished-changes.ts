@@ -181,7 +181,6 @@ const findSilentExecutor = (context: FindingContext, id: HostAddress): HostAddre
     .flatMap(({ address, executor }) => (address === id ? (executor ?? []) : []))
     .find((executor) => findMember(context, executor)?.state === 'silent');
 
-/** Reports a member that was marked as removed. */
 function reportMarkedPeer(context: FindingContext, { id, ipam }: Member): Finding {
   const executor = ipam.owned ? findSilentExecutor(context, id) : undefined;
   const finish = removalOfDead(executor ?? id);
@@ -210,11 +209,9 @@ const reportsByEvidence: Partial<Record<Standing['evidence'], Report>> = {
 const idlePeers = ({ peers, changing }: FindingContext): readonly Member[] =>
   peers.filter(({ id, host, seenBy }) => !changing.includes(id) && !runsWeave(host) && seenBy.length === 0);
 
-/** Returns the peers that are reported as half removed. */
 export const halfRemovedPeers = (context: FindingContext): readonly HostAddress[] =>
   idlePeers(context).flatMap(({ id }) => (stageOf(context, id).stage === 'leaving' ? id : []));
 
-/** Reports the peers that are halfway in or out. */
 const reportHalfChangedPeers = (context: FindingContext): readonly Finding[] =>
   idlePeers(context).flatMap(
     (peer) => reportsByEvidence[stageOf(context, peer.id).evidence]?.(context, peer) ?? [],

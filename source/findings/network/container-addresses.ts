@@ -20,7 +20,6 @@ export const describeDuplicate = (ip: string, holders: readonly AddressHolder[])
     'Give each its own address: correct the fixed address (WEAVE_CIDR, --ip, weave attach or weave expose), and create that container again.',
 });
 
-/** Reports addresses that several containers have. */
 export const reportDuplicateAddresses = (context: FindingContext) =>
   [...duplicateAddresses(context)].slice(0, MAX_DUPLICATES).flatMap(([ip, holders]) =>
     findingAbout([...new Set(holders.map(({ host }) => host))], {

@@ -171,7 +171,6 @@ const explainFailures = (
 /** Whether a rule drops the packets of containers, and not those between weave's routers (`link`). */
 const hitsContainerTraffic = ({ packets: trafficKind }: Drop): boolean => trafficKind !== 'link';
 
-/** Reports the hosts between which test traffic has failed. */
 const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
   groupAllFailures(context, test).flatMap((group) => {
     const { failure, drops } = group;

@@ -5,7 +5,6 @@ import { hintGap } from '../key-hints.ts';
 import { span } from '../text/spans.ts';
 import { TextLine } from './lines.tsx';
 
-/** The props of the key bar. */
 type KeyBarProps = {
   /** The keys, which must fit: see `fittingHints`. */
   readonly keys: readonly Pick<KeyHint, 'key' | 'label'>[];

@@ -20,7 +20,6 @@ const heavyAscii: BoxProps['borderStyle'] = {
 const asciiBorders = { heavy: heavyAscii, thin: 'classic' } as const;
 const unicodeBorders = { heavy: 'bold', thin: 'round' } as const;
 
-/** The props of a pane. */
 type PaneProps = PaneContent & {
   /** Makes it take the height that its column has left. */
   readonly grows?: boolean;

@@ -9,7 +9,6 @@ import { KeyBar } from './key-bar.tsx';
 import { Lines, TextLine } from './lines.tsx';
 import { Pane } from './pane.tsx';
 
-/** The props of a screen. */
 type ScreenProps = ScreenContent & {
   /** The `Menu`, if the body is one. */
   readonly menu?: ReactNode;

@@ -47,7 +47,6 @@ const allRows = (view: ClusterView, wall: number): ReadonlyMap<PeerView, Row> =>
 
 const dimIfPlaceholder = (text: string): Span => span(text, text === '?' || text === '-' ? 'dim' : 'plain');
 
-/** The width of the bar of a peer's share. */
 const barWidth = 10;
 
 /**

@@ -197,7 +197,6 @@ function planControls(
   };
 }
 
-/** Returns the controls that take and read the lock. */
 function lockControls(
   { service, readLock, readLastRecord }: Pick<ChangeSources, 'service' | 'readLock' | 'readLastRecord'>,
   { current, update, updateLock, setEarlier }: Store,

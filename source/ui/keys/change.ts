@@ -342,7 +342,6 @@ const rollBackKey: KeyBinding = {
 const enterTicket = ({ ask, maintenance }: Ui) =>
   ask({ about: [], prompt: 'Ticket or reason', purpose: 'ticket', onAnswer: maintenance.setTicket });
 
-/** The key bindings of the change screen. */
 export const changeKeys: readonly KeyBinding[] = [
   stepKey('yes', 'y', 'do what the box asks', onlyIfQuestionWasRead(confirmOrStart)),
   stepKey(
@@ -397,6 +396,5 @@ export const changeKeys: readonly KeyBinding[] = [
   panelActionKey('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 
-/** Returns the label of the key that triggers an action of the change's panel. */
 export const keyLabelForAction = (wanted: ChangeAction): string =>
   keyLabel(changeKeys.find(({ action }) => action === wanted)?.keys[0] ?? '');

@@ -32,7 +32,6 @@ export type Ui = {
   readonly update: (update: Update) => void;
   /** Shows a notice above the key bar for some seconds; with `stays`, until a key is pressed. */
   readonly say: (text: string, options?: { readonly stays?: boolean }) => void;
-  /** Opens a dialog. */
   readonly ask: (dialog: Dialog) => void;
   /** Copies a text to the clipboard and returns a message about the result. */
   readonly copy: (text: string) => string;
@@ -118,7 +117,6 @@ export const watchScreens: readonly ScreenName[] = [
 export const browseScreens: readonly ScreenName[] = [...watchScreens, 'change', 'command', 'lock'];
 /** The screens that wait for typed text or an answer. */
 export const inputScreens: readonly ScreenName[] = ['filter', 'dialog'];
-/** The screens that show a menu. */
 export const menuScreens: readonly ScreenName[] = ['actions', 'faults', 'add', 'sync'];
 
 /** The menus in which typed text is a filter. */

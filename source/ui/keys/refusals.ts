@@ -49,14 +49,12 @@ const notReady: Refusals = {
 const noSsh = 'SSH to this peer fails, so nothing can be run there. Fix that first.';
 /** The refusals of a change that runs commands on the peer. */
 export const unreachable: Refusals = { ...notReady, silent: noSsh, 'login-failed': noSsh, down: noSsh };
-/** The refusals of a restart. */
 export const restartRefusals: Refusals = {
   ...unreachable,
   'stale-data': 'This peer has stale data. Reset it first: W.',
 };
 const notRunning = 'This peer is not running. To start it: R. If it is gone for good: D.';
 const hangs = "Weave runs there, but doesn't respond. Restart it first: R.";
-/** The refusals of the removal of a running peer. */
 export const removalRefusals: Refusals = {
   ...restartRefusals,
   down: 'This peer is down. If it is gone for good: D.',

@@ -43,7 +43,6 @@ import {
 // The keys that start changes. A binding's `label` also decides whether its key works. It returns the text for the
 // key bar, `NOT_ON_BAR` (works, but is not shown), `DISABLED`, or `{ no }` (refused with that message).
 
-/** Whether there is no cluster yet. */
 const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
 /** Takes a working key off the key bar. A disabled or refused key stays as it is. */

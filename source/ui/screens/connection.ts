@@ -9,7 +9,6 @@ import { drawPage } from './page.ts';
 
 const tones = { ok: 'good', failed: 'critical', unknown: 'warning' } as const;
 
-/** Draws the screen with the answer to the test of one connection. */
 export function connectionScreen(
   context: ScreenContext,
   { request, report }: ScreenOf<'connection'>,

@@ -141,7 +141,6 @@ function describeNoFindings({ model: { view } }: ScreenContext): string {
   return gaps.length > 0 ? 'Nothing is wrong in what was checked.' : 'Nothing is wrong.';
 }
 
-/** Draws the screen that lists all findings. */
 export function findingsScreen(context: ScreenContext): Drawing {
   const findings = findingsInWorkOrder(context.model.view);
   const target = firstFixTarget(context, findings);

@@ -31,7 +31,6 @@ const titles: Partial<Readonly<Record<ScreenName, string>>> = {
   events: 'the timeline',
 };
 
-/** The groups of the help, in their order. */
 const groups = ['Deciding', ...helpGroupTitles, 'Moving around', 'Not needed now'] as const;
 
 /** The keys of the dashboard that people use most, in the order of the help. */
@@ -67,7 +66,6 @@ const placeOf = (binding: KeyBinding): number => {
 /** The keys that only lead from screen to screen. */
 const navigationKeys: readonly KeyName[] = ['esc', 'q', '?', 'C', 'ctrl-c', 'ctrl-z', 'ctrl-l'];
 
-/** Returns the group of a key in the help. */
 const groupOf = (binding: KeyBinding): (typeof groups)[number] => {
   const { keys, moves, decides, starts } = binding;
   if (moves || keys.some((key) => navigationKeys.includes(key))) return 'Moving around';

@@ -74,7 +74,6 @@ export const colorize = (text: string, tone: Tone, color: boolean): string => {
   return codes(style.map(({ on }) => on)) + text + codes(style.map(({ off }) => off).toReversed());
 };
 
-/** The tones that a frame can have. */
 export type FrameTone = 'plain' | 'info' | 'good' | 'warning' | 'critical' | 'unknown';
 
 /** For each tone of a heavy frame: its colour as Ink names it, and the tone of its title. */

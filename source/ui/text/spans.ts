@@ -19,11 +19,8 @@ export type Span = {
 /** One line of the screen, before it is painted. */
 export type Line = readonly Span[];
 
-/** Creates a span of text in one tone. */
 export const span = (text: string, tone: Tone = 'plain'): Span => ({ text, tone });
-/** Creates a line that consists of a single span. */
 export const line = (text: string, tone: Tone = 'plain'): Line => [span(text, tone)];
-/** An empty line. */
 export const blank: Line = [];
 
 /** Adds a text at the right edge of a line. An empty text adds nothing. */
