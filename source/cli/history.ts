@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander';
+import { attempt } from '../base/attempt.ts';
 import { clean } from '../base/text/clean.ts';
 import { listNames, plural } from '../base/text/formatting.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { changeMarkdown, changePage, formatIsoMinute } from '../change/describe/record.ts';
 import { type ChangeEvidence, endsEarly, findRelease, reconcileRecord } from '../change/history/reconcile.ts';
 import { buildChangeRecord, type ChangeRecord } from '../change/history/record.ts';
-import { attempt } from '../disk/files.ts';
 import {
   type JournalHeading,
   journalFolder,

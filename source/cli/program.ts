@@ -1,4 +1,5 @@
 import { Command, CommanderError } from 'commander';
+import { attempt } from '../base/attempt.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { applyCommand } from './change/apply.ts';
 import { changeCommands } from './change/command.ts';
@@ -86,14 +87,8 @@ export const createProgram = (
  */
 const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
   const command = addCommonOptions(new Command()).helpOption(false).exitOverride();
-  try {
-    return command
-      .configureOutput({ writeErr: () => {} })
-      .parse(argv, { from: 'user' })
-      .opts();
-  } catch {
-    return null;
-  }
+  command.configureOutput({ writeErr: () => {} });
+  return attempt(() => command.parse(argv, { from: 'user' }).opts<CommonOptions>()) ?? null;
 };
 
 /** Matches Commander's suggestion for a mistyped word, and captures the suggested names. */

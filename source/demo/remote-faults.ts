@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { attempt } from '../base/attempt.ts';
 import type { Faults } from '../ports.ts';
 
 // The demo's menu of faults lets the user break or repair parts of the simulated cluster. That cluster runs in a child
@@ -22,13 +23,9 @@ type FaultsChannel = {
 /** Answers the requests of `remoteFaults` over IPC. Runs in the demo's process. */
 export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
   if (channel.send === undefined) return;
-  const reply = (answer: Omit<Reply, 'items'>) => {
-    try {
-      channel.send?.({ ...answer, items: faults.items() });
-    } catch {
-      // The console is gone.
-    }
-  };
+  // Sending fails once the console is gone.
+  const reply = (answer: Omit<Reply, 'items'>) =>
+    attempt(() => channel.send?.({ ...answer, items: faults.items() }));
   channel.on('message', ({ run, call }) => {
     if (run === undefined) return reply({});
     faults.run(run).then(

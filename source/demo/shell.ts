@@ -1,17 +1,13 @@
 import { spawn } from 'node:child_process';
 import type { ServerChannel } from 'ssh2';
+import { attempt } from '../base/attempt.ts';
 import type { RunningCommand } from './ssh-server.ts';
 
 /**
  * Sends a signal to a process, or to a process group if `pid` is negative. Returns false if no such process is left.
  */
-export const sendSignal = (pid: number, signal: NodeJS.Signals | 0): boolean => {
-  try {
-    return process.kill(pid, signal);
-  } catch {
-    return false;
-  }
-};
+export const sendSignal = (pid: number, signal: NodeJS.Signals | 0): boolean =>
+  attempt(() => process.kill(pid, signal)) ?? false;
 
 /** Creates the shell of one simulated host, which runs command lines as sshd does: by `/bin/sh -c`, without a pty. */
 export const createHostShell = (folder: string, environment: Readonly<Record<string, string>>) => {

@@ -20,15 +20,6 @@ export const unlessMissing = <T>(read: () => T): T | null => {
   }
 };
 
-/** Returns the result of `work`, or undefined if it throws. */
-export const attempt = <T>(work: () => T): T | undefined => {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
-};
-
 /** Writes a file atomically, for this user alone. It doesn't retry, since the screen stands still meanwhile. */
 export const writeAtomically = (path: string, text: string): void =>
   writeFileSync(path, text, { mode: 0o600, chown: false, timeout: 0 });

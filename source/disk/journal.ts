@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { attempt } from '../base/attempt.ts';
 import { decodeFile } from '../base/text/bytes.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
@@ -18,7 +19,7 @@ import { describeFileError, readBytes, readEnd } from '../input/read-file.ts';
 import { formatJournalLine, type JournalEntry } from '../journal/entry.ts';
 import { type ParsedJournal, parseJournal } from '../journal/parse.ts';
 import { timeInUniqueId } from '../ssh/local-identity.ts';
-import { attempt, unlessMissing } from './files.ts';
+import { unlessMissing } from './files.ts';
 
 // Stores the journals, which messages call logs. Each change to a cluster, such as adding a peer, has one: a file with
 // a JSON entry on each line, named after the id of the change (`run`).

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
+import { attempt } from '../base/attempt.ts';
 import { decodeFile } from '../base/text/bytes.ts';
 import { parseLimitedJson } from '../base/text/json.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
@@ -11,7 +12,7 @@ import { fileLimits } from '../input/limits.ts';
 import { readBytes } from '../input/read-file.ts';
 import type { IdentityStore } from '../ports.ts';
 import { ringEntries } from '../weave/peer-report.ts';
-import { attempt, writeAtomically } from './files.ts';
+import { writeAtomically } from './files.ts';
 import { journalFolder } from './journal.ts';
 
 // Remembers which peer was at which addresses, in one file for each cluster. The config can't hold that, since earlier

@@ -2,16 +2,16 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
+import { attempt } from '../base/attempt.ts';
 import { parseLimitedJson } from '../base/text/json.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { Inventory } from '../host/inventory.ts';
 import { fileLimits } from '../input/limits.ts';
 import { readBytes } from '../input/read-file.ts';
 import { storedTraffic } from '../snapshot/format.ts';
-import { attempt, writeAtomically } from './files.ts';
+import { writeAtomically } from './files.ts';
 import { journalFolder } from './journal.ts';
 
-/** The size limit of a file, which fits all pairs of 500 peers. */
 /** How far the time of a test may be ahead of the clock, in ms. One from the future would stay "just now". */
 const CLOCK_TOLERANCE = 60_000;
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { lstatSync } from 'node:fs';
 import * as z from 'zod';
+import { attempt } from '../base/attempt.ts';
 import { firstMismatch } from '../base/first-mismatch.ts';
 import { decodeFile } from '../base/text/bytes.ts';
 import { formatFieldPath, parseLimitedJson } from '../base/text/json.ts';
@@ -8,7 +9,7 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { type PlanDocument, planSchema } from '../change/review/plan-schema.ts';
 import { fileLimits } from '../input/limits.ts';
 import { describeFileError, readBytes } from '../input/read-file.ts';
-import { attempt, writeAtomically } from './files.ts';
+import { writeAtomically } from './files.ts';
 import { unwrapJson } from './snapshot-file.ts';
 
 // Saves and loads a plan: the steps of a change to a cluster, as JSON for review. A plan may come back pasted from a

@@ -33,6 +33,7 @@ export const fileLimits = {
   unit: { name: 'Unit or environment file, also on a host', bytes: 64 * KIB },
   log: { name: 'Log', bytes: 100 * MB },
   knownPeers: { name: 'Known peers', bytes: 4 * MB },
+  /** It fits all pairs of 500 peers. */
   traffic: { name: 'Last traffic test', bytes: 32 * MB },
 } as const satisfies Record<string, FileLimit>;
 

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { compileFn } from 'zod/v4/core';
+import { attempt } from '../base/attempt.ts';
 import { MAX_PEER_ROWS } from '../base/limits.ts';
 import { clean } from '../base/text/clean.ts';
 import { formatFieldPath, tryParseJson } from '../base/text/json.ts';
@@ -43,14 +44,9 @@ const quoteUids = (json: string): string => json.replace(UID_FIELD, '"UID":"$1"'
 let compiledSchema: z.ZodType<WeaveReport> | undefined;
 
 /** Compiles a schema into a fast parser. `z.compile` would also generate a second function, which only validates. */
-const compile = (schema: z.ZodType<WeaveReport>) => {
-  try {
-    return z.withParser(schema, compileFn(schema));
-  } catch {
-    // Node may run with --disallow-code-generation-from-strings.
-    return schema;
-  }
-};
+const compile = (schema: z.ZodType<WeaveReport>) =>
+  // Node may run with --disallow-code-generation-from-strings.
+  attempt(() => z.withParser(schema, compileFn(schema))) ?? schema;
 
 const reportSchema = () => (compiledSchema ??= compile(createReportSchema()));
 

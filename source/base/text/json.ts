@@ -1,11 +1,7 @@
+import { attempt } from '../attempt.ts';
+
 /** Parses JSON. Returns undefined if the text is not valid JSON. */
-export const tryParseJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-};
+export const tryParseJson = (text: string): unknown => attempt(() => JSON.parse(text));
 
 /** How deep the brackets of a JSON file may be nested. Code that walks a value calls itself for each level. */
 export const MAX_JSON_DEPTH = 100;

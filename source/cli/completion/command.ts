@@ -1,5 +1,6 @@
 import { Argument } from 'commander';
-import { attempt, expandHome } from '../../disk/files.ts';
+import { attempt } from '../../base/attempt.ts';
+import { expandHome } from '../../disk/files.ts';
 import { journalFolder, readHeadings } from '../../disk/journal.ts';
 import { configuredEntries } from '../cluster/cluster-argument.ts';
 import { printAndSucceed } from '../console/terminal.ts';

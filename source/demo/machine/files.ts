@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { attempt } from '../../base/attempt.ts';
 import { guideUnit } from '../../remote/unit.ts';
 
 /** The text of the unit in Weave Net's guide, with the default paths. */
@@ -48,11 +49,7 @@ export class HostFiles {
 
   /** Returns the text of a file, or null if it is missing or unreadable. */
   read(hostPath: string): string | null {
-    try {
-      return readFileSync(this.path(hostPath), 'utf8');
-    } catch {
-      return null;
-    }
+    return attempt(() => readFileSync(this.path(hostPath), 'utf8')) ?? null;
   }
 
   has(hostPath: string): boolean {
