@@ -1,56 +1,36 @@
-/** SGR codes that switch a style on, and off again. */
-type Style = readonly { readonly on: number; readonly off: number }[];
+import { type BackgroundColorName, Chalk, type ForegroundColorName, type ModifierName } from 'chalk';
 
-const bold = { on: 1, off: 22 };
-const dim = { on: 2, off: 22 };
-const inverse = { on: 7, off: 27 };
+type Style = readonly (ModifierName | ForegroundColorName | BackgroundColorName)[];
 
-/** The SGR codes of the text colours. The code of a background is higher by 10. */
-const colorCodes = {
-  black: 30,
-  red: 31,
-  green: 32,
-  yellow: 33,
-  blue: 34,
-  magenta: 35,
-  cyan: 36,
-  white: 37,
-  gray: 90,
-  brightWhite: 97,
-};
-type Color = keyof typeof colorCodes;
-
-const foreground = (color: Color) => ({ on: colorCodes[color], off: 39 });
-const background = (color: Color) => ({ on: colorCodes[color] + 10, off: 49 });
-
-/** Returns the style of a badge. Text and background are both set, so that it is readable on any terminal. */
-const badge = (fill: Color, text: Color): Style => [background(fill), foreground(text)];
+/** Has the 16 basic colours, whatever chalk thinks of the terminal. */
+const chalk = new Chalk({ level: 1 });
 
 /**
  * The style of each tone. Yellow warns, red is broken, magenta is not known, and cyan is the one accent. No
- * text is blue, since that can't be read on black.
+ * text is blue, since that can't be read on black. A badge sets both text and background, so that it is readable on
+ * any terminal.
  */
 const styles = {
   plain: [],
-  strong: [bold],
-  dim: [dim],
-  good: [foreground('green')],
-  warning: [foreground('yellow')],
-  critical: [bold, foreground('red')],
-  removed: [foreground('red')],
-  unknown: [foreground('magenta')],
-  info: [foreground('cyan')],
-  key: [bold, foreground('cyan')],
-  selected: badge('cyan', 'black'),
-  inverse: [inverse],
-  'badge-red': badge('red', 'brightWhite'),
-  'badge-green': badge('green', 'black'),
-  'badge-yellow': badge('yellow', 'black'),
-  'badge-blue': badge('blue', 'brightWhite'),
-  'badge-magenta': badge('magenta', 'brightWhite'),
-  'badge-cyan': badge('cyan', 'black'),
-  'badge-white': badge('white', 'black'),
-  'badge-gray': badge('gray', 'brightWhite'),
+  strong: ['bold'],
+  dim: ['dim'],
+  good: ['green'],
+  warning: ['yellow'],
+  critical: ['bold', 'red'],
+  removed: ['red'],
+  unknown: ['magenta'],
+  info: ['cyan'],
+  key: ['bold', 'cyan'],
+  selected: ['bgCyan', 'black'],
+  inverse: ['inverse'],
+  'badge-red': ['bgRed', 'whiteBright'],
+  'badge-green': ['bgGreen', 'black'],
+  'badge-yellow': ['bgYellow', 'black'],
+  'badge-blue': ['bgBlue', 'whiteBright'],
+  'badge-magenta': ['bgMagenta', 'whiteBright'],
+  'badge-cyan': ['bgCyan', 'black'],
+  'badge-white': ['bgWhite', 'black'],
+  'badge-gray': ['bgGray', 'whiteBright'],
 } satisfies Readonly<Record<string, Style>>;
 
 /** The role of a piece of text, such as `warning`. The palette decides how it looks. */
@@ -63,16 +43,13 @@ export const badgeTone = (color: string | null): Tone =>
 /** Returns the style of a tone. Without `color` only bold and inverse are left, whatever the terminal can do. */
 const styleForTone = (tone: Tone, color: boolean): Style => {
   if (color) return styles[tone];
-  if (tone.startsWith('badge-') || tone === 'selected') return [inverse];
-  return styles[tone].filter((code) => code === bold || code === inverse);
+  if (tone.startsWith('badge-') || tone === 'selected') return ['inverse'];
+  return styles[tone].filter((name) => name === 'bold' || name === 'inverse');
 };
 
 /** Wraps `text` in the escape codes of a tone. The text must have no line break. */
-export const colorize = (text: string, tone: Tone, color: boolean): string => {
-  const style = text === '' ? [] : styleForTone(tone, color);
-  const codes = (list: readonly number[]): string => list.map((code) => `\u001B[${code}m`).join('');
-  return codes(style.map(({ on }) => on)) + text + codes(style.map(({ off }) => off).toReversed());
-};
+export const colorize = (text: string, tone: Tone, color: boolean): string =>
+  styleForTone(tone, color).reduce((paint, name) => paint[name], chalk)(text);
 
 export type FrameTone = 'plain' | 'info' | 'good' | 'warning' | 'critical' | 'unknown';
 
