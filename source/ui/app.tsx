@@ -3,7 +3,6 @@ import { useCallback, useEffect, useMemo, useState } from 'react';
 import { memoize } from '../base/memoize.ts';
 import { errorMessage } from '../base/text/formatting.ts';
 import { describeChange } from '../change/describe/describe.ts';
-import type { ChangeKind } from '../change/procedures/index.ts';
 import { findingsForPanel } from '../findings/change-panel.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
@@ -20,56 +19,38 @@ import { type Frame, useFrame } from './hooks/use-frame.ts';
 import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
-import { useOpening } from './hooks/use-opening.ts';
+import { type OpeningSources, useOpening } from './hooks/use-opening.ts';
 import { useSuspend } from './hooks/use-suspend.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { pendingQuestionKey } from './keys/pending-question.ts';
 import { textWidth } from './pane-content.ts';
 import { type ScreenContext, watchedEvidence } from './screen-context.ts';
 import { filterItems, menuItems, refreshLabels } from './screens/menu.ts';
-import type { ShownFrame } from './shown-frame.ts';
-import {
-  fieldText,
-  initialStateAt,
-  type Opening,
-  showDialog,
-  type UiState,
-  type Update,
-} from './ui-state.ts';
+import { fieldText, initialStateAt, showDialog, type UiState, type Update } from './ui-state.ts';
 
 /** The props of the console: its sources of data, and what it may ask of the terminal and the operating system. */
-export type AppProps = ChangeSources & {
-  readonly options: PaintOptions;
-  /** The faults that can be injected into the demo cluster; null for a real cluster. */
-  readonly faults: Faults | null;
-  /** Called when the console starts or stops needing a person's attention. */
-  readonly onNeed: (need: Attention, interruptsWait?: boolean) => void;
-  /** The first screen. The default is the dashboard. */
-  readonly opening?: Opening;
-  /** Tracks which of the rendered frames is really on the terminal. */
-  readonly shownFrame: ShownFrame;
-  /** Saves the cluster in the config and returns a message; null if the cluster is in the config already. */
-  readonly save: (() => string) | null;
-  /** Copies a text to the clipboard and returns a message about the result. */
-  readonly copy: (text: string) => string;
-  /** Resolves a name from the command line to the target of a change. Throws if there is none. */
-  readonly findTarget?: (kind: ChangeKind, word: string) => string;
-  /** Opens a shell on this peer in the terminal. Resolves when it has ended, with an error message or null. */
-  readonly shell: (peer: HostConfig) => Promise<string | null>;
-  /** Tests the traffic of the cluster; null in a read-only console. The result comes through the session. */
-  readonly testTraffic: (() => unknown) | null;
-  /** Tests one connection; missing in a read-only console. */
-  readonly testConnection?: Ui['testConnection'];
-  /** Returns the time in milliseconds since 1970. */
-  readonly wall: () => number;
-  /** Leaves this cluster for the overview of all clusters; null or missing if there is none. */
-  readonly onClusters?: (() => void) | null;
-  readonly onQuit: () => void;
-  /** Sets up the terminal again, and draws the whole screen. */
-  readonly repair: () => void;
-  /** Suspends the program as Ctrl-Z does elsewhere. Resolves when it is continued. */
-  readonly suspend: () => Promise<void>;
-};
+export type AppProps = ChangeSources &
+  OpeningSources &
+  Pick<Ui, 'shownFrame' | 'copy' | 'testTraffic' | 'testConnection'> & {
+    readonly options: PaintOptions;
+    /** The faults that can be injected into the demo cluster; null for a real cluster. */
+    readonly faults: Faults | null;
+    /** Called when the console starts or stops needing a person's attention. */
+    readonly onNeed: (need: Attention, interruptsWait?: boolean) => void;
+    /** Saves the cluster in the config and returns a message; null if the cluster is in the config already. */
+    readonly save: (() => string) | null;
+    /** Opens a shell on this peer in the terminal. Resolves when it has ended, with an error message or null. */
+    readonly shell: (peer: HostConfig) => Promise<string | null>;
+    /** Returns the time in milliseconds since 1970. */
+    readonly wall: () => number;
+    /** Leaves this cluster for the overview of all clusters; null or missing if there is none. */
+    readonly onClusters?: (() => void) | null;
+    readonly onQuit: () => void;
+    /** Sets up the terminal again, and draws the whole screen. */
+    readonly repair: () => void;
+    /** Suspends the program as Ctrl-Z does elsewhere. Resolves when it is continued. */
+    readonly suspend: () => Promise<void>;
+  };
 
 /** The widest lines that a screen reader gets. */
 const screenReaderColumns = 100;

@@ -1,3 +1,4 @@
+import { errorMessage } from '../base/text/formatting.ts';
 import { Secret } from '../base/text/secret.ts';
 import type { Question, Reply } from '../ssh/login/questions.ts';
 
@@ -40,6 +41,19 @@ export const reasonField = { prompt: 'Reason', refuse: needsReason, decides: tru
 export const confirmWordField = (word: string, purpose: string) =>
   ({ prompt: `Type ${word} to ${purpose}`, word, decides: true }) as const;
 
+/** Returns the fields of a decision that `y` makes. `prompt` says what that does. */
+export const yesField = (prompt: string) => ({ prompt, yes: true, decides: true }) as const;
+
+/** Returns a `refuse` that rejects a text with the error that `check` throws for it. */
+export const refuseIfThrows = (check: (text: string) => unknown) => (text: string) => {
+  try {
+    check(text);
+    return null;
+  } catch (error) {
+    return errorMessage(error);
+  }
+};
+
 /** Returns the error message if a dialog doesn't accept this text, or null if it does. */
 export function validateAnswer({ word, refuse }: Dialog, text: string): string | null {
   if (word !== undefined && text !== word) return `That is not ${word}. Nothing was done.`;
@@ -67,9 +81,7 @@ export const loginDialog = (
         `${login.name} is new here. Its key: ${login.print}`,
         `Compare it on the host: ssh-keygen -lf /etc/ssh/ssh_host_${keyType}_key.pub`,
       ],
-      prompt: 'trust it, as ssh would',
-      yes: true,
-      decides: true,
+      ...yesField('trust it, as ssh would'),
     };
   }
 

@@ -105,16 +105,9 @@ export type ChangeSources = {
   readonly readLastRecord?: () => ChangeRecord | null;
 };
 
-/** The `ChangeUiState` as it is now, and the ways to update it. */
-type Store = {
-  readonly current: () => ChangeUiState;
+/** Returns the `ChangeUiState` as it is now, and the ways to update it. */
+function createStore(current: () => ChangeUiState, set: (state: ChangeUiState) => void) {
   /** Updates some fields. A change that is replaced moves to `earlier`. */
-  readonly update: (next: Partial<ChangeUiState>) => void;
-  readonly updateLock: (next: Partial<LockInfo>) => void;
-  readonly setEarlier: (earlier: readonly ChangeRecord[]) => void;
-};
-
-function createStore(current: Store['current'], set: (state: ChangeUiState) => void): Store {
   const update = (next: Partial<ChangeUiState>): void => {
     const { earlier, change } = current();
     const replacesChange = 'change' in next;
@@ -124,10 +117,12 @@ function createStore(current: Store['current'], set: (state: ChangeUiState) => v
   return {
     current,
     update,
-    updateLock: (next) => update({ lock: { ...current().lock, ...next } }),
-    setEarlier: (earlier) => set({ ...current(), earlier }),
+    updateLock: (next: Partial<LockInfo>) => update({ lock: { ...current().lock, ...next } }),
+    setEarlier: (earlier: readonly ChangeRecord[]) => set({ ...current(), earlier }),
   };
 }
+
+type Store = ReturnType<typeof createStore>;
 
 /** Ends a change that only waits for a result, such as that of `weave prime`: it gives way to a new plan. */
 function pauseIfOnlyWatching(change: ActiveChange | null): void {

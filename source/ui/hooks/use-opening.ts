@@ -14,9 +14,10 @@ import type { ChangeSources } from './use-change.ts';
 // Carries out the "opening": what the command line asks the console to do at its start. That is either to show the plan
 // of a change, as for `restart h2`, or to resume an unfinished change. SSH logins may still be under way at that time.
 
-type OpeningSources = Pick<ChangeSources, 'service' | 'questions'> & {
+export type OpeningSources = Pick<ChangeSources, 'service' | 'questions'> & {
+  /** The first screen. The default is the dashboard. */
   readonly opening?: Opening;
-  /** Resolves a host as it was typed on the command line. */
+  /** Resolves a name from the command line to the target of a change. Throws if there is none. */
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
 };
 

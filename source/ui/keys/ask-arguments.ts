@@ -1,8 +1,9 @@
-import { errorMessage, upperFirst } from '../../base/text/formatting.ts';
+import { upperFirst } from '../../base/text/formatting.ts';
 import { type Arguments, assignWords, type Prompt, positionalSpecs } from '../../change/params.ts';
 import type { ProcedureSpec } from '../../change/procedure.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { refuseIfThrows } from '../dialogs.ts';
 import type { Ui } from './key-binding.ts';
 
 /** Returns the prompt for the arguments of a change, or undefined if it can start without any. */
@@ -45,15 +46,10 @@ export const askArguments = (
     about: paragraphs,
     prompt: label,
     hidden: isHidden,
-    refuse: (answer) => {
-      try {
-        const args = toArguments(answer);
-        params?.validate?.(args);
-        return null;
-      } catch (error) {
-        return errorMessage(error);
-      }
-    },
+    refuse: refuseIfThrows((answer) => {
+      const args = toArguments(answer);
+      params?.validate?.(args);
+    }),
     onAnswer: (answer) => onAnswer(toArguments(answer)),
   });
 };

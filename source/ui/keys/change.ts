@@ -25,7 +25,7 @@ import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import { trafficOf } from '../../change/steps/step.ts';
 import { overrideWord } from '../../host/inventory.ts';
 import type { ChangeState } from '../../session/change/model.ts';
-import { confirmWordField, type Dialog, reasonField } from '../dialogs.ts';
+import { confirmWordField, type Dialog, reasonField, yesField } from '../dialogs.ts';
 import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
 import { askArguments } from './ask-arguments.ts';
 import {
@@ -110,9 +110,7 @@ const skip = (current: StepKeyContext) => {
       `Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`,
       renderForRun(run, endSentence(upperFirst(reason))),
     ],
-    prompt: 'skip it',
-    yes: true,
-    decides: true,
+    ...yesField('skip it'),
     onAnswer: () => sendIfStillCurrent(current, { kind: 'skip', reason: loggedReason }),
   });
 };
@@ -125,9 +123,7 @@ const goOnWithout = (current: StepKeyContext) => {
     hosts.every((id) => hostsInTheWay(newest.run).includes(id));
   current.ui.ask({
     about: describeGoingOn(run, hosts).map((text) => renderForRun(run, text)),
-    prompt: 'go on',
-    yes: true,
-    decides: true,
+    ...yesField('go on'),
     onAnswer: () => sendIfStillCurrent(current, { kind: 'go-on-without', hosts }, areStillInTheWay),
   });
 };
@@ -142,9 +138,7 @@ const waive = (current: StepKeyContext) => {
     const next = choices[(at + 1) % choices.length] ?? [];
     return {
       about: describeWaiving(run, applications).map((text) => renderForRun(run, text)),
-      prompt: applications[0]?.holdsHost ? 'put back' : 'go on',
-      yes: true,
-      decides: true,
+      ...yesField(applications[0]?.holdsHost ? 'put back' : 'go on'),
       ...(choices.length > 1 && {
         tab: {
           label: next.length > 1 ? `choose all ${next.length}` : 'choose another',
@@ -161,9 +155,7 @@ const stopWaiting = (current: StepKeyContext) => {
   const { run } = current.snapshot;
   current.ui.ask({
     about: describeInterruption(run).map((text) => renderForRun(run, text)),
-    prompt: 'restart now',
-    yes: true,
-    decides: true,
+    ...yesField('restart now'),
     onAnswer: () =>
       sendIfStillCurrent(current, { kind: 'stop-waiting' }, (newest) => slowHosts(newest.run).length > 0),
   });
@@ -173,9 +165,7 @@ const giveUp = (current: StepKeyContext) => {
   const { run } = current.snapshot;
   current.ui.ask({
     about: describeGivingUp(run).map((text) => renderForRun(run, text)),
-    prompt: 'give it up',
-    yes: true,
-    decides: true,
+    ...yesField('give it up'),
     onAnswer: () => sendIfStillCurrent(current, { kind: 'give-up' }, (newest) => canGiveUp(newest.run)),
   });
 };
@@ -205,9 +195,7 @@ const moveHost = (ui: Ui) => {
   if (run.ended !== null) return openPlan();
   ui.ask({
     about: describeMoving(run, move).map((text) => renderForRun(run, text)),
-    prompt: 'end it',
-    yes: true,
-    decides: true,
+    ...yesField('end it'),
     onAnswer: () => {
       change.send({ kind: 'give-up' });
       if (change.snapshot().run.isGivenUp) openPlan();

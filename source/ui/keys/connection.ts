@@ -1,4 +1,4 @@
-import { errorMessage, listNames } from '../../base/text/formatting.ts';
+import { listNames } from '../../base/text/formatting.ts';
 import {
   type ConnectionRequest,
   findSource,
@@ -8,31 +8,10 @@ import {
 import { currentContainers, listContainers } from '../../cluster/containers/listing.ts';
 import { type ContainerMatch, findContainers } from '../../cluster/containers/search.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
+import { refuseIfThrows } from '../dialogs.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { type Screen, showScreen } from '../ui-state.ts';
 import { type KeyBinding, NOT_ON_BAR, type Ui } from './key-binding.ts';
-
-/** Opens a dialog with the paragraphs `about`, asks until `parse` doesn't throw, and passes its result to `next`. */
-const askFor = <T>(
-  ui: Ui,
-  about: readonly string[],
-  prompt: string,
-  parse: (text: string) => T,
-  next: (value: T) => void,
-) =>
-  ui.ask({
-    about,
-    prompt,
-    refuse: (text) => {
-      try {
-        parse(text);
-        return null;
-      } catch (error) {
-        return errorMessage(error);
-      }
-    },
-    onAnswer: (text) => next(parse(text)),
-  });
 
 /** Shows that the test runs, and then its answer, also if another screen has been opened on top meanwhile. */
 const runTest = async (ui: Ui, given: ConnectionRequest) => {
@@ -54,7 +33,12 @@ const askForTarget = (ui: Ui, from: ContainerMatch) => {
     'Name a container, DNS name or address, as in db:5432. Without a port it is pinged.',
   ];
   const plan = (text: string) => planConnection(view, from, parseTarget(text));
-  askFor(ui, about, 'TO[:PORT]', plan, (request) => void runTest(ui, request));
+  ui.ask({
+    about,
+    prompt: 'TO[:PORT]',
+    refuse: refuseIfThrows(plan),
+    onAnswer: (text) => void runTest(ui, plan(text)),
+  });
 };
 
 /** Returns the containers that the screen lists: those of its peer, or those that the filter finds. */
@@ -75,13 +59,13 @@ const askForSourceAndTarget = (ui: Ui) => {
   if (shown[0] && shown.length === 1) return askForTarget(ui, shown[0]);
   const examples = shown.length > 0 ? `: ${listNames(shown.map(({ container }) => container.name))}` : '';
   const about = ['Test a connection from which container?', `Type its name, address or id${examples}.`];
-  askFor(
-    ui,
+  const find = (text: string) => findSource(view, text, at.screen === 'peer' ? at.id : undefined);
+  ui.ask({
     about,
-    'FROM',
-    (text) => findSource(view, text, at.screen === 'peer' ? at.id : undefined),
-    (from) => askForTarget(ui, from),
-  );
+    prompt: 'FROM',
+    refuse: refuseIfThrows(find),
+    onAnswer: (text) => askForTarget(ui, find(text)),
+  });
 };
 
 /** The key binding that tests whether one container can reach a target. It works where containers are listed. */

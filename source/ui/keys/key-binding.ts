@@ -22,7 +22,7 @@ export type Ui = {
   readonly state: () => UiState;
   /** Returns the data that the screen would be drawn from now. */
   readonly context: () => ScreenContext;
-  /** Starts a traffic test; null in a read-only console. */
+  /** Starts a traffic test; null in a read-only console. The result comes through the session. */
   readonly testTraffic: (() => unknown) | null;
   /** Tests one connection; missing in a read-only console. */
   readonly testConnection?: ConnectionTester;

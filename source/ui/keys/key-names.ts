@@ -67,7 +67,7 @@ export class SingleKey {
   }
 
   /** Calls `act` at the end of the chunk if its key was the only one, else `refuse`. */
-  whenAlone(act: () => void, refuse: () => void): void {
+  whenAlone(act: () => void, refuse = () => {}): void {
     this.#waiting.push((single) => (single ? act() : refuse()));
   }
 

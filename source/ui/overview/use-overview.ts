@@ -103,7 +103,7 @@ export function useOverview(controls: OverviewControls, page: number) {
     const row = rowAfterMove(rows, at, step);
     if (row) cursor.set(row.name);
     // Enter is ignored if it arrives in one chunk with other keys, which would land in the console that it opens.
-    if (name === 'enter' && row?.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
+    if (name === 'enter' && row?.canOpen) singleKey.whenAlone(() => onOpen(row.name));
     if (name === 'r' && row) overview.checkAgain(row.name);
   };
   const onKey = (name: KeyName): void => {
@@ -130,5 +130,3 @@ export function useOverview(controls: OverviewControls, page: number) {
   const rows = matching(all, filter.state);
   return { all, rows, selected: indexOrFirst(rows, cursor.state), showsHelp, filter: filter.state };
 }
-
-const ignore = () => {};

@@ -226,23 +226,11 @@ export function progressBeside(
 ): readonly PaneContent[] {
   const width = sidePaneWidth(columns);
   const turns = hostTurns(change.run, change.now);
+  const title = titleBeside(change, columns);
   if (turns.length > 0)
-    return [
-      hostsPane(
-        model.view,
-        turns,
-        { ...change, title: titleBeside(change, columns) ?? 'hosts' },
-        width,
-        height,
-      ),
-    ];
+    return [hostsPane(model.view, turns, { ...change, title: title ?? 'hosts' }, width, height)];
   const reservedForPeers = height >= 3 * minPaneHeight ? minPaneHeight : 0;
-  const checklist = checklistPane(
-    change,
-    titleBeside(change, columns) ?? 'steps',
-    width,
-    height - reservedForPeers,
-  );
+  const checklist = checklistPane(change, title ?? 'steps', width, height - reservedForPeers);
   const freeLines = height - paneHeight(checklist);
   return freeLines < minPaneHeight
     ? [checklist]

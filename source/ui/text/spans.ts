@@ -36,7 +36,7 @@ export const lineWidth = (parts: Line): number => parts.reduce((sum, part) => su
 
 /** Fits `text` into exactly `columns`: cuts it with `…`, or fills it with spaces. */
 export function fitText(text: string, columns: number, align: 'left' | 'right' = 'left'): string {
-  const cut = width(text) > columns ? truncate(text, columns) : text;
+  const cut = truncate(text, columns);
   const fill = ' '.repeat(Math.max(0, columns - width(cut)));
   return align === 'left' ? cut + fill : fill + cut;
 }
