@@ -7,10 +7,9 @@ import type { SshServer } from './ssh-server.ts';
 import type { Testbed } from './testbed.ts';
 import { trafficCures, trafficFaults } from './traffic-faults.ts';
 import { MISSING_IMAGE } from './workload.ts';
-import { runningWeaver } from './world/host.ts';
+import { runningWeaver, SIGKILL_EXIT_CODE } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
-const SIGKILL_EXIT_CODE = 137;
 const systemWithDocker28 = systemByRelease['2.9.0'];
 
 const isUp = (machine: Machine) => machine.host.up;

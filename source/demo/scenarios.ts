@@ -5,7 +5,7 @@ import { systemByRelease } from './releases.ts';
 import { type ScenarioName, USUAL_CONTAINERS } from './scenario-names.ts';
 import { movedAddress, type Testbed } from './testbed.ts';
 import { installReadyHook, runReplica, runWorkload } from './workload.ts';
-import { runningWeaver } from './world/host.ts';
+import { runningWeaver, SIGKILL_EXIT_CODE } from './world/host.ts';
 import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
 
 // The states in which the demo's simulated cluster can start. To prime a cluster is to have a quorum of its peers
@@ -16,8 +16,6 @@ type Scenario = (testbed: Testbed) => Promise<void>;
 
 /** The simulated time at which the demo starts. It is long enough for all retries and timeouts of a scenario. */
 export const startTime: Millis = 10 * 60_000;
-
-const SIGKILL_EXIT_CODE = 137;
 
 const primeOn = ({ world }: Testbed, machine: Machine | undefined): void => {
   const weaver = machine && runningWeaver(machine.host);

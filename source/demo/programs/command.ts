@@ -23,3 +23,6 @@ export const optionValue = (args: readonly string[], name: string): string | und
 
 /** Joins texts into the output of a program, one on each line. */
 export const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('');
+
+/** Builds the result of a program that prints these lines, and succeeds. */
+export const printed = (texts: readonly string[]): Result => result(0, lines(texts));

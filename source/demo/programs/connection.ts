@@ -2,7 +2,7 @@ import type { Machine } from '../machine/machine.ts';
 import { type Container, type Host, runningWeaver } from '../world/host.ts';
 import { lookUpName, sendPackets } from '../world/traffic.ts';
 import { hasStaleFlows } from '../world/transport.ts';
-import { lines, result, type StandIn } from './command.ts';
+import { printed, result, type StandIn } from './command.ts';
 import { weaveIsNotRunning } from './docker-containers.ts';
 
 // The demo's replacement for `connection/inside.sh`, the script that tests DNS and connections from inside a container.
@@ -70,15 +70,15 @@ const reach = ({ world, host }: Machine, from: Container, address: string, port:
 export const insideContainer: StandIn = (machine, [pid, request, nameOrPort = '', ...addresses]) => {
   const from = machine.host.containers.find((container) => String(container.pid) === pid);
   if (from === undefined || runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
-  if (request === 'lookup') return result(0, lines([lookUp(machine, nameOrPort)]));
+  if (request === 'lookup') return printed([lookUp(machine, nameOrPort)]);
   if (request === 'listeners') return result(0, `listeners ${listenerOf(from)}\n`);
   if (request === 'loss') {
     const lostPings = (to: string) => (reach(machine, from, to, '-').startsWith('lost') ? 60 : 0);
-    return result(0, lines(addresses.map((to) => `loss ${to} ${lostPings(to)}/60`)));
+    return printed(addresses.map((to) => `loss ${to} ${lostPings(to)}/60`));
   }
   if (request !== 'reach') return result(0);
   const attempts = addresses.map(
     (to) => `to ${to} ${reach(machine, from, to, nameOrPort)} ${addressOf(from)}`,
   );
-  return result(0, lines(attempts));
+  return printed(attempts);
 };

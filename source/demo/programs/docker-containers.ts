@@ -4,9 +4,17 @@ import { PLACEMENT_FORMAT } from '../../remote/read-host.ts';
 import type { Machine } from '../machine/machine.ts';
 import { openTestScript, type TestScript } from '../machine/test-endpoint.ts';
 import { sendSignal } from '../shell.ts';
-import type { Container } from '../world/host.ts';
-import { runningWeaver } from '../world/host.ts';
-import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { type Container, runningWeaver, SIGKILL_EXIT_CODE } from '../world/host.ts';
+import {
+  failure,
+  lines,
+  optionValue,
+  printed,
+  type Result,
+  result,
+  type StandIn,
+  unknownCall,
+} from './command.ts';
 import { endpointId } from './network.ts';
 import { containerStateLine } from './services.ts';
 
@@ -65,7 +73,7 @@ export const dockerPs: StandIn = (machine, args) => {
   if (print === undefined) return unknownCall('docker ps', args);
   const isAll = args.includes('-a') || args.includes('-aq');
   const shown = listContainers(machine).filter(({ pid }) => isAll || pid);
-  return result(0, lines(shown.map(print)));
+  return printed(shown.map(print));
 };
 
 const inspectFormats: Readonly<Record<string, (container: Listed, machine: Machine) => string>> = {
@@ -117,8 +125,6 @@ export const weaveIsNotRunning = (machine: Machine): Result => {
   );
 };
 
-const SIGKILL_EXIT_CODE = 137;
-
 const scriptsByPid = new WeakMap<Machine, Map<string, TestScript>>();
 
 /**
@@ -140,10 +146,10 @@ export const trafficScript: StandIn = async (machine, [pid = '', line = '', role
     const scriptOrError = openTestScript(machine, traceOrTestNumber, isCallerAlive);
     if (typeof scriptOrError === 'string') return result(0, `${scriptOrError}\n`);
     scripts.set(pid, scriptOrError);
-    return result(0, lines(scriptOrError.start));
+    return printed(scriptOrError.start);
   }
   const script = scripts.get(pid);
   const answer = await script?.answer(line);
   // The end of weave's container kills what runs in it.
-  return answer && script?.isThere() ? result(0, lines(answer)) : result(SIGKILL_EXIT_CODE);
+  return answer && script?.isThere() ? printed(answer) : result(SIGKILL_EXIT_CODE);
 };

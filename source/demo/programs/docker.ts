@@ -6,7 +6,7 @@ import { restartContainer } from '../world/containers.ts';
 import { formatPeer, restartsAtBoot, runningWeaver, type Weaver } from '../world/host.ts';
 import { fellBackAt, macOf } from '../world/transport.ts';
 import type { World } from '../world/world.ts';
-import { failure, lines, optionValue, result, type StandIn, unknownCall } from './command.ts';
+import { failure, lines, optionValue, printed, result, type StandIn, unknownCall } from './command.ts';
 import { insideContainer } from './connection.ts';
 import { curl } from './curl.ts';
 import {
@@ -65,9 +65,9 @@ const imageId = (name: string): string => crc32(name).toString(16).padStart(12, 
  * gets only the last line from `stand-in.sh`, and takes an archive without `end` as cut off.
  */
 const imageVerbs: Readonly<Record<string, StandIn>> = {
-  images: (machine) => result(0, lines(imagesOn(machine).map((name) => `${name} ${imageId(name)}`))),
+  images: (machine) => printed(imagesOn(machine).map((name) => `${name} ${imageId(name)}`)),
   // `docker image inspect -f FORMAT NAME...` prints the architecture and the name of each image.
-  image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
+  image: (_, [_inspect, _f, _format, ...names]) => printed(names.map((name) => `amd64 ${name}`)),
   pull: async (machine, [name = '']) => {
     await machine.sleep(500);
     if (!machine.reachesRegistry || !releases.flatMap(releaseImages).includes(name)) {
@@ -96,7 +96,7 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
     if (names.pop() !== 'end') return failure(1, machine.system.archiveCut);
     await machine.sleep(1500);
     for (const name of names) machine.images.add(name);
-    return result(0, lines(names.map((name) => `Loaded image: ${name}`)));
+    return printed(names.map((name) => `Loaded image: ${name}`));
   },
 };
 
@@ -113,7 +113,7 @@ const dockerExec: StandIn = (machine, args) => {
     const rows = host.containers.map(
       (container) => `${container.id} ethwe ${macOf(container)} ${container.addresses}`,
     );
-    return result(0, lines(rows));
+    return printed(rows);
   }
   if (args[1] !== 'curl') return unknownCall('docker exec', args);
   return runningWeaver(host) === null ? weaveIsNotRunning(machine) : curl(machine, args.slice(2));
@@ -172,43 +172,32 @@ const dockerStart: StandIn = ({ world, host }, [name]) => {
   return container?.pid ? result(0, `${name}\n`) : failure(1, `Error: failed to start containers: ${name}\n`);
 };
 
+/** The verbs that need the daemon. */
+const verbs: Readonly<Record<string, StandIn>> = {
+  ...imageVerbs,
+  inspect: dockerInspect,
+  ps: dockerPs,
+  network: dockerNetwork,
+  // This is no verb of Docker: `stand-in.sh` turns the `docker exec` of a traffic test into it.
+  'traffic-script': trafficScript,
+  exec: dockerExec,
+  events: () => result(0),
+  plugin: () => result(0),
+  update: dockerUpdate,
+  start: dockerStart,
+  rm: dockerRm,
+  logs: dockerLogs,
+  version: ({ system }, args) =>
+    args.includes('{{.Server.Arch}}')
+      ? result(0, 'amd64\n')
+      : result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`),
+  info: ({ files }) =>
+    printed([files.path('var/lib/docker'), '[[Backing Filesystem extfs] [Supports d_type true]]']),
+};
+
 /** The simulated docker, which knows containers and weave's images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
-  const { files, system } = machine;
-  if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
+  if (verb === '--version') return result(0, `Docker version ${machine.system.docker}, build 297e128\n`);
   if (!machine.dockerRuns) return failure(1, dockerStoppedError);
-  switch (verb) {
-    case 'inspect':
-      return dockerInspect(machine, args);
-    case 'ps':
-      return dockerPs(machine, args);
-    case 'network':
-      return dockerNetwork(machine, args);
-    // This is no verb of Docker: `stand-in.sh` turns the `docker exec` of a traffic test into it.
-    case 'traffic-script':
-      return trafficScript(machine, args);
-    case 'exec':
-      return dockerExec(machine, args);
-    case 'events':
-    case 'plugin':
-      return result(0);
-    case 'update':
-      return dockerUpdate(machine, args);
-    case 'start':
-      return dockerStart(machine, args);
-    case 'rm':
-      return dockerRm(machine, args);
-    case 'logs':
-      return dockerLogs(machine, args);
-    case 'version':
-      if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
-      return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);
-    case 'info':
-      return result(
-        0,
-        `${files.path('var/lib/docker')}\n[[Backing Filesystem extfs] [Supports d_type true]]\n`,
-      );
-    default:
-      return imageVerbs[String(verb)]?.(machine, args) ?? unknownCall('docker', [String(verb), ...args]);
-  }
+  return verbs[String(verb)]?.(machine, args) ?? unknownCall('docker', [String(verb), ...args]);
 };

@@ -1,4 +1,4 @@
-import { lines, optionValue, result, type StandIn } from './command.ts';
+import { optionValue, printed, result, type StandIn } from './command.ts';
 import { findService } from './services.ts';
 
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
@@ -10,7 +10,7 @@ const listBoots: StandIn = ({ host: { boots }, world }) => {
     const time = date.toISOString().slice(0, 19).replace('T', ' ');
     return `${index + 1 - boots.length} ID ${date.toUTCString().slice(0, 3)} ${time} UTC`;
   });
-  return result(0, lines(rows));
+  return printed(rows);
 };
 
 /** The simulated journalctl, which prints the last lines of weave's unit. With `_PID=1` these are only systemd's. */
@@ -31,7 +31,7 @@ export const journalctl: StandIn = (machine, args) => {
     const pid = from === 'docker' ? (host.weaver?.pid ?? 1) : 1;
     return `${time}${system.utcOffset} ${host.name} ${from}[${pid}]: ${text}`;
   });
-  return result(0, lines(shown.length === 0 && !args.includes('-q') ? ['-- No entries --'] : shown));
+  return printed(shown.length === 0 && !args.includes('-q') ? ['-- No entries --'] : shown);
 };
 
 /** The simulated `getent [-s SOURCE] ahosts NAME`, which resolves the names of the demo's hosts. */

@@ -1,6 +1,6 @@
 import { endpointsOn } from '../machine/test-endpoint.ts';
 import type { Container, Host } from '../world/host.ts';
-import { failure, lines, result, type StandIn, unknownCall } from './command.ts';
+import { failure, printed, result, type StandIn, unknownCall } from './command.ts';
 
 // The simulated programs that show a host's interfaces and firewall, whose state is in `host.path`. A `StandIn` acts as
 // a program on a simulated host: it gets the arguments, and returns `result(exit code, stdout, stderr)`.
@@ -94,10 +94,10 @@ export const ip: StandIn = ({ host, proc }, args) => {
     );
   if (call.startsWith('route get '))
     return result(0, `${args[2]} dev eth0 src ${host.address} uid 0 \n    cache \n`);
-  if (call === '-o -4 addr show') return result(0, lines(listAddresses(host.address)));
+  if (call === '-o -4 addr show') return printed(listAddresses(host.address));
   if (call === '-o link show') {
     proc.update(host);
-    return result(0, lines(listLinks(host)));
+    return printed(listLinks(host));
   }
   const [, name] = /^-o link show dev (lo|weave)$/.exec(call) ?? [];
   if (name === undefined) return unknownCall('ip', args);
@@ -144,10 +144,7 @@ export const iptablesSave: StandIn = ({ host, proc }, args) => {
   if (args.length > 0) return unknownCall('iptables-save', args);
   proc.update(host);
   const chains = [':INPUT ACCEPT', ':FORWARD DROP', ':OUTPUT ACCEPT', ':DOCKER-USER -', ':WEAVE-EXPOSE -'];
-  return result(
-    0,
-    lines(['*filter', ...chains.map((chain) => `${chain} [0:0]`), ...listRules(host), 'COMMIT']),
-  );
+  return printed(['*filter', ...chains.map((chain) => `${chain} [0:0]`), ...listRules(host), 'COMMIT']);
 };
 
 /** The simulated nft, which lists the table of firewalld. It is called only on hosts that have that table. */
@@ -160,5 +157,5 @@ export const nft: StandIn = ({ host: { path } }, args) => {
     chain.push('reject with icmpx admin-prohibited');
   }
   chain.push('}');
-  return result(0, lines(['table inet firewalld {', ...chain.map((line) => `\t${line}`), '}']));
+  return printed(['table inet firewalld {', ...chain.map((line) => `\t${line}`), '}']);
 };

@@ -1,7 +1,16 @@
 import { hostPaths, wantsLink } from '../machine/files.ts';
 import { readUnit, unitValue } from '../machine/launch.ts';
 import { INACTIVE, type Machine } from '../machine/machine.ts';
-import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import {
+  failure,
+  lines,
+  optionValue,
+  printed,
+  type Result,
+  result,
+  type StandIn,
+  unknownCall,
+} from './command.ts';
 import { controlService, findService, serviceProperties } from './services.ts';
 
 // A `StandIn` acts as a program on a simulated host: it gets the arguments, and returns `result(exit code, stdout,
@@ -76,7 +85,7 @@ const showTimes = (
   files.write(hostPaths.uptime, `${(sinceKernel(world.now) / 1000).toFixed(2)} 0.00\n`);
   const micros = (at: number | undefined) => (at === undefined ? 0 : Math.round(sinceKernel(at) * 1000));
   const known = propertyNames.filter((name) => name !== 'SoftRebootsCount' || system.systemd >= 256);
-  return result(0, lines(known.map((name) => `${name}=${micros(times[name])}`)));
+  return printed(known.map((name) => `${name}=${micros(times[name])}`));
 };
 
 /** Simulates `systemctl show UNIT... -p PROPERTY,...`. */
@@ -167,13 +176,8 @@ export const systemctl: StandIn = (machine, args) => {
   if (args[0] === 'show') return show(machine, args);
   if (args[0] === 'list-sockets') return result(0, '/run/docker.sock docker.socket docker.service\n');
   if (args.includes('--state=failed,activating,deactivating'))
-    return result(
-      0,
-      lines(
-        machine.services.flatMap(({ unit, state }) =>
-          state === 'active' || state === 'inactive' ? [] : unit,
-        ),
-      ),
+    return printed(
+      machine.services.flatMap(({ unit, state }) => (state === 'active' || state === 'inactive' ? [] : unit)),
     );
   const service = findService(machine, args.at(-1));
   return service ? controlService(service, args) : controlWeave(machine, args);

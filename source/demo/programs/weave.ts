@@ -5,7 +5,7 @@ import type { Container } from '../world/host.ts';
 import { formatPeer, type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
-import { failure, lines, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { failure, lines, printed, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 // Simulates the `weave` script, which talks to weave's router (the weaver) with curl. A `StandIn` acts as a program on
 // a simulated host: it gets the arguments, and returns `result(exit code, stdout, stderr)`.
@@ -104,7 +104,7 @@ const attach: StandIn = ({ world, host }, args) => {
   const container = host.containers.find(({ name }) => name === args.at(-1));
   if (container) attachContainer(world, host, container);
   return container?.link
-    ? result(0, lines(container.addresses))
+    ? printed(container.addresses)
     : failure(1, `Container ${args.at(-1)} not running.\n`);
 };
 
@@ -114,18 +114,12 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
   const [peer = ''] = args;
   await machine.sleep(650);
   switch (name) {
-    case 'ps':
+    case 'ps': {
       if (host.bridge === null) return failure(1, 'Link not found');
-      return machine.dockerRefusesWeave
-        ? failure(1, `${apiTooOldError('1.18')}\n`)
-        : result(
-            0,
-            lines(
-              [`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)].filter(
-                (line) => line.startsWith(args[0] ?? ''),
-              ),
-            ),
-          );
+      if (machine.dockerRefusesWeave) return failure(1, `${apiTooOldError('1.18')}\n`);
+      const all = [`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)];
+      return printed(all.filter((line) => line.startsWith(args[0] ?? '')));
+    }
     case 'status':
       if (args.length === 0)
         return withWeaver(machine, SCRIPT_ERROR, ({ version }) => result(0, `Version: ${version}\n`));

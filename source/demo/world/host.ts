@@ -36,6 +36,8 @@ export type Container = {
   lacksEntryPoint: boolean;
 };
 
+export const SIGKILL_EXIT_CODE = 137;
+
 /** The MTU that weave gives a bridge for sleeve. */
 export const SLEEVE_MTU = 65_535;
 
