@@ -8,7 +8,7 @@ import { testConnection } from '../session/traffic/test-connection.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { connectForTest, withPoll } from './cluster/connect.ts';
 import { print, wrapForTerminal } from './console/terminal.ts';
-import { exitCode } from './exit-code.ts';
+import { testExitCodes } from './exit-code.ts';
 import { readLock } from './lock.ts';
 import type { CommonOptions } from './options.ts';
 import { findingLines } from './status/page.ts';
@@ -20,8 +20,6 @@ type Options = CommonOptions & {
   readonly allPairs?: boolean;
   readonly json?: boolean;
 };
-
-const EXIT_CODES = { ok: exitCode.done, failed: exitCode.degraded, unknown: exitCode.resultUnknown };
 
 /** Runs `traffic FROM TO[:PORT]`, which says whether one container can reach a target, and why not. */
 export const runConnectionTest = async (options: Options): Promise<number> => {
@@ -50,6 +48,6 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
       );
       print(...wrapForTerminal([report.headline, ...report.steps.map((step) => `  ${step}`)]), ...findings);
     }
-    return EXIT_CODES[report.verdict];
+    return testExitCodes[report.verdict];
   });
 };

@@ -43,6 +43,13 @@ export const verdictExitCodes: Readonly<Record<Verdict, number>> = {
   healthy: exitCode.done,
 };
 
+/** The exit code of `traffic` for each verdict of a test. */
+export const testExitCodes = {
+  ok: exitCode.done,
+  failed: exitCode.degraded,
+  unknown: exitCode.resultUnknown,
+};
+
 /**
  * Returns the exit code for a verdict that is printed as metrics. These tell of a failed reading themselves, and
  * export scripts discard them after a code that they don't know.

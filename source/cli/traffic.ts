@@ -18,7 +18,7 @@ import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { connectForTest } from './cluster/connect.ts';
 import { runConnectionTest } from './connection.ts';
 import { print } from './console/terminal.ts';
-import { exitCode } from './exit-code.ts';
+import { testExitCodes } from './exit-code.ts';
 import { addClusterArgument, addCommonOptions, type CommandLine, type CommonOptions } from './options.ts';
 import { findingLines } from './status/page.ts';
 import { readStatus, refuseTestIfReadOnly } from './status/read-status.ts';
@@ -32,7 +32,7 @@ type Options = CommonOptions & {
 
 /** Registers `traffic`, which tests with real packets whether containers can reach other hosts. */
 export const trafficCommand = ({ program, start }: CommandLine): void => {
-  addClusterArgument(addCommonOptions(program.command('traffic')))
+  const command = addClusterArgument(addCommonOptions(program.command('traffic')))
     .description('test whether containers can reach other hosts, or FROM can reach TO')
     .argument('[FROM]', 'test only from this container: its name, address or id')
     .argument('[TO[:PORT]]', 'a container, DNS name or address; without a port it is pinged')
@@ -40,20 +40,15 @@ export const trafficCommand = ({ program, start }: CommandLine): void => {
       '--all-pairs',
       `test every pair of hosts (default up to ${MAX_HOSTS_FOR_ALL_PAIRS} peers, else a sample)`,
     )
-    .option('--json', 'as JSON (schema/traffic.schema.json; with FROM, connection.schema.json)')
-    .action(
-      (
-        first: string | undefined,
-        second: string | undefined,
-        third: string | undefined,
-        options: Options,
-      ) => {
-        // The words are `[CLUSTER]`, `FROM TO` or `CLUSTER FROM TO`.
-        if (first === undefined || second === undefined) start(runTraffic, { ...options, target: first });
-        else if (third === undefined) start(runConnectionTest, { ...options, from: first, to: second });
-        else start(runConnectionTest, { ...options, target: first, from: second, to: third });
-      },
-    );
+    .option('--json', 'as JSON (schema/traffic.schema.json; with FROM, connection.schema.json)');
+  command.action(() => {
+    const options = command.opts<Options>();
+    const [first, second, third] = command.args;
+    // The words are `[CLUSTER]`, `FROM TO` or `CLUSTER FROM TO`.
+    if (first === undefined || second === undefined) start(runTraffic, { ...options, target: first });
+    else if (third === undefined) start(runConnectionTest, { ...options, from: first, to: second });
+    else start(runConnectionTest, { ...options, target: first, from: second, to: third });
+  });
 };
 
 const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): readonly string[] => {
@@ -71,8 +66,6 @@ const trafficPage = (view: ClusterView, test: TrafficTest, lock: LockView): read
   ];
 };
 
-const EXIT_CODES = { ok: exitCode.done, failed: exitCode.degraded, unknown: exitCode.resultUnknown };
-
 const runTraffic = async (given: Options): Promise<number> => {
   const options = await withClusterArgument(
     given,
@@ -84,5 +77,5 @@ const runTraffic = async (given: Options): Promise<number> => {
   const test = view.traffic as TrafficTest;
   if (options.json) print(JSON.stringify(trafficDocument(view, test, findingGivenLock(lock)), null, 2));
   else print(...trafficPage(withLabels(view), test, lock));
-  return EXIT_CODES[trafficVerdict(test)];
+  return testExitCodes[trafficVerdict(test)];
 };

@@ -145,9 +145,7 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   const aliasedWords = new Set<string>();
   const alias = createAlias(aliasedWords);
   const polls = snapshot.hosts.map(restorePoll);
-  const ranges: string[] = [];
-  for (const poll of polls)
-    if (poll.kind === 'report' && poll.report.ipam?.range) ranges.push(poll.report.ipam.range);
+  const ranges = polls.flatMap((poll) => (poll.kind === 'report' && poll.report.ipam?.range) || []);
   const pseudonyms = { alias, containerId: createContainerAlias(), ranges };
   // Pseudonyms are numbered by first use. The addresses get theirs first, so that the hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));

@@ -34,39 +34,37 @@ type ReadableCluster = {
  * Turns the typed arguments of a change into its parameters; undefined if this kind of change has none. It may read
  * from the hosts, but changes nothing. Throws UsageProblem if the arguments are wrong.
  */
-export const resolveParams = (
+export const resolveParams = async (
   kind: ChangeKind,
   args: Arguments | undefined,
   cluster: ReadableCluster,
-): Promise<StoredParams | undefined> =>
-  resolveArguments(kind, args, cluster).catch((error: unknown) => {
+): Promise<StoredParams | undefined> => {
+  try {
+    return await procedures[kind].params?.resolve(args ?? {}, lookupsIn(cluster));
+  } catch (error) {
     if (!(error instanceof UsageProblem)) throw error;
     // Commands that the message suggests get the options that select this cluster, such as `--cluster prod`.
     const lines = wrapMessage(error.text, { clusterOptions: cluster.view.naming }, undefined);
     throw new UsageProblem(lines.join('\n'));
-  });
+  }
+};
 
-const resolveArguments = async (
-  kind: ChangeKind,
-  args: Arguments | undefined,
-  { inventory, view, read, reachHost }: ReadableCluster,
-): Promise<StoredParams | undefined> =>
-  procedures[kind].params?.resolve(args ?? {}, {
-    inventory,
-    view,
-    scripts: scriptReader,
-    passwords: passwordSource,
-    findHost: (word) => resolveHost(word, inventory, view),
-    // `copy` is set if the hosts are not the real ones. No further host may be contacted then.
-    reachHost: inventory.copy ? undefined : reachHost,
-    readHost: (host, options) =>
-      readHostAsRoot(read(host.address), host, readHostCommand(host, /* salt */ '', options), systemClock),
-    fetchScript: async (host, command) => {
-      let bytes = Buffer.alloc(0);
-      const problem = await receiveBytes(read(host), command, (more) => {
-        bytes = Buffer.concat([bytes, more]);
-        return bytes.length <= fileLimits.script.bytes;
-      });
-      return problem === null ? { text: decodeLossless(bytes) } : { problem };
-    },
-  });
+const lookupsIn = ({ inventory, view, read, reachHost }: ReadableCluster): Lookups => ({
+  inventory,
+  view,
+  scripts: scriptReader,
+  passwords: passwordSource,
+  findHost: (word) => resolveHost(word, inventory, view),
+  // `copy` is set if the hosts are not the real ones. No further host may be contacted then.
+  reachHost: inventory.copy ? undefined : reachHost,
+  readHost: (host, options) =>
+    readHostAsRoot(read(host.address), host, readHostCommand(host, /* salt */ '', options), systemClock),
+  fetchScript: async (host, command) => {
+    let bytes = Buffer.alloc(0);
+    const problem = await receiveBytes(read(host), command, (more) => {
+      bytes = Buffer.concat([bytes, more]);
+      return bytes.length <= fileLimits.script.bytes;
+    });
+    return problem === null ? { text: decodeLossless(bytes) } : { problem };
+  },
+});

@@ -125,8 +125,9 @@ export const clusterFromPeers = async (
 ): Promise<Cluster> => {
   const { cluster: givenName, config: file } = options;
   let config = configFromPeers(peers, { user, jump });
-  const defaultName = () => (peers.length === 1 ? parseDestination(peers[0] ?? '').host : UNNAMED_CLUSTER);
-  const name = givenName ?? defaultName();
+  const [firstWord = ''] = peers;
+  const named = parseDestination(firstWord);
+  const name = givenName ?? (peers.length === 1 ? named.host : UNNAMED_CLUSTER);
   /** How to reach the other peers, once a single named host has listed them. */
   let discovery: Discovery | null = null;
   /** Where the cluster was saved. Until then, added and moved hosts only change `config` in memory. */
@@ -155,13 +156,8 @@ export const clusterFromPeers = async (
       }
     },
     save: (workingRouteTo) => {
-      const numberIfTaken = true;
-      saved = addCluster(
-        name,
-        configToSave(config, overrides, discovery, workingRouteTo),
-        file,
-        numberIfTaken,
-      );
+      const toSave = configToSave(config, overrides, discovery, workingRouteTo);
+      saved = addCluster(name, toSave, file, /* numberIfTaken */ true);
       const mode = overrides.readOnly ? ', read-only' : '';
       const command = formatCommandLine([], { cluster: saved.name, config: file });
       return `Saved as ${saved.name}${mode}: ${command} opens it.`;
@@ -169,14 +165,9 @@ export const clusterFromPeers = async (
   };
   if (peers.length !== 1) return cluster;
 
-  const named = parseDestination(peers[0] ?? '');
   const entry = {
     host: named.host,
-    naming: (host: string) =>
-      formatClusterOptions({
-        ...options,
-        peers: [withLoginOf(peers[0] ?? '', host)],
-      }),
+    naming: (host: string) => formatClusterOptions({ ...options, peers: [withLoginOf(firstWord, host)] }),
   };
   // A single named host stands for its whole cluster, so the peers that it lists replace it in `config`.
   const discover = async (host: HostState) => {

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { HostConfig } from '../../host/inventory.ts';
 import { sshCommand } from '../../ssh/ssh-command.ts';
 
@@ -14,7 +15,6 @@ exit $code`;
  * pause.
  */
 const stopReadingKeys = async (): Promise<void> => {
-  const nextTurn = () => new Promise((done) => setImmediate(done));
   await nextTurn();
   process.stdin.resume();
   process.stdin.pause();
