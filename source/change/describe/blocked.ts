@@ -12,9 +12,10 @@ import { fallbackReasonLines, verbToRepeat } from './fallback.ts';
 import { networkWait } from './held-hosts.ts';
 import {
   choiceAction,
+  criticalLine,
   indentedLine,
+  isPlan,
   leaveAction,
-  line,
   lockHintLines,
   type PanelAction,
   panel,
@@ -34,11 +35,9 @@ import { warningPanel } from './warnings.ts';
 const MAX_SHOWN_CHECKS = 4;
 
 /** Returns one result for each different explanation. */
-export const distinctResults = (checks: readonly CheckRecord[]): readonly CheckRecord[] => {
-  const byText = new Map<string, CheckRecord>();
-  for (const result of checks) byText.set(messageKey(result.because), result);
-  return [...byText.values()];
-};
+export const distinctResults = (checks: readonly CheckRecord[]): readonly CheckRecord[] => [
+  ...new Map(checks.map((result) => [messageKey(result.because), result])).values(),
+];
 
 /**
  * Whether a blocking check already tells the user what to run: a weave-console command, or shell commands for
@@ -49,9 +48,6 @@ export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
 
 /** A function that returns lines about the known problem of the cluster that explains these blocks, if any. */
 export type LikelyCause = (blocks: readonly CheckRecord[]) => readonly Message[];
-
-/** Whether a run is still a plan: it has not taken the lock. */
-const isPlan = (run: Run): boolean => run.lock.kind === 'none';
 
 /** Returns the wait for the logins of the hosts that blocking checks name, if they ask a person; otherwise null. */
 function loginWait(run: Run, blocks: readonly CheckRecord[], since: Millis): Wait | null {
@@ -84,7 +80,7 @@ function blockedLines(run: Run, step: Step, blocks: readonly CheckRecord[], like
   const reasons = distinctReasons(blocks, run.context);
   const shown = reasons.slice(0, MAX_SHOWN_CHECKS);
   const lines = [
-    line(headline(run, step), { tone: 'critical', label: '✖ ' }),
+    criticalLine(headline(run, step)),
     '',
     ...detailLines([...fallbackReasonLines(run, [step]), ...shown.flatMap(resultTexts)]),
   ];

@@ -25,7 +25,17 @@ import { lockWait } from './lock.ts';
 import { maintenanceState } from './maintenance.ts';
 import { noteFacts } from './note.ts';
 import type { FindObstacles } from './obstacles.ts';
-import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
+import {
+  type DraftPanel,
+  isPlan,
+  leaveAction,
+  line,
+  type Panel,
+  panel,
+  renderPanel,
+  warningLine,
+  withNotices,
+} from './panel.ts';
 import { planPanel } from './plan-panel.ts';
 import { failedPanel, runningWait, uncertainPanel, verifyingWait } from './progress.ts';
 import { aheadPanel, questionPanel, withWaitingAnswer } from './question.ts';
@@ -43,10 +53,9 @@ const currentStepState = (
   { ticket = '', openFindings = () => [], likelyCause }: PanelOptions,
 ): StepState => {
   // A plan has saved nothing yet, so its later steps are shown with the state that it is expected to save.
-  const run = given.lock.kind === 'none' ? withPlannedState(given) : given;
+  const run = isPlan(given) ? withPlannedState(given) : given;
   const step = steps[run.at];
   const phase = run.phases[run.at];
-  const isPlan = run.lock.kind === 'none';
   const leave = leaveAction(run);
   if (step === undefined || phase === undefined) return panel('busy', 'checking', ['Finishing.'], [leave]);
   const since = 'since' in phase ? phase.since : now;
@@ -68,7 +77,7 @@ const currentStepState = (
   };
   switch (phase.phase) {
     case 'ready':
-      return isPlan ? planPanel(run, ticket, openFindings()) : questionPanel(run, step, phase);
+      return isPlan(run) ? planPanel(run, ticket, openFindings()) : questionPanel(run, step, phase);
     case 'blocked':
       return currentUnresolvedChecks(run).length === 0
         ? whileChecking()
@@ -102,8 +111,8 @@ function withOpenOutages(run: Run, shown: DraftPanel, expectedAway: readonly Hos
   const notices = [
     ...describeOpenOutages(outOfReach),
     ...(cutOff ? [describeOpenState([cutOff, ...moreCutOff])] : []),
-  ].map((text) => line(text, { tone: 'warning', label: '▲ ' }));
-  return notices.length === 0 ? shown : { ...shown, lines: [...notices, line(''), ...shown.lines] };
+  ].map(warningLine);
+  return withNotices(shown, notices);
 }
 
 /** What a panel shows besides the state of the run. */

@@ -4,7 +4,7 @@ import { HOOK_TIME } from '../../remote/hooks.ts';
 import { preparedHosts } from '../engine/preparation.ts';
 import type { Run } from '../engine/run.ts';
 import { hookOfDetour, TIME_LIMIT } from '../hooks/describe.ts';
-import { type DraftPanel, indentedLine, line, panelAction } from './panel.ts';
+import { type DraftPanel, indentedLine, line, panelAction, warningLine, withNotices } from './panel.ts';
 import type { Wait } from './wait.ts';
 
 // What the screens say between the beginning of a drain and the stop of weave.
@@ -50,12 +50,7 @@ export function withDrainedHosts(run: Run, shown: DraftPanel): DraftPanel {
   const putBack = panelAction('pause', msg`put ${listHosts(hosts)} back into service, and pause`, 'put back');
   const canPutBack = run.lock.kind === 'held';
   return {
-    ...shown,
-    lines: [
-      line(notice, shown.kind === 'busy' ? {} : { tone: 'warning', label: '▲ ' }),
-      line(''),
-      ...shown.lines,
-    ],
+    ...withNotices(shown, [shown.kind === 'busy' ? line(notice) : warningLine(notice)]),
     actions: shown.actions.map((one) => (one.action === 'pause' && canPutBack ? putBack : one)),
   };
 }

@@ -30,10 +30,8 @@ export const shownPath = (run: Run, step: Step): string | undefined => {
 };
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
-const stepDiffLines = (run: Run, step: Step): readonly string[] => {
-  if (run.context === null) return [];
-  return stepDiff(step, run.context)?.lines ?? [];
-};
+const stepDiffLines = ({ context }: Run, step: Step): readonly string[] =>
+  (context && stepDiff(step, context)?.lines) ?? [];
 
 const MAX_UNCOLLAPSED_LINES = 8;
 
@@ -44,10 +42,8 @@ const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean
   diff.every((text) => text.startsWith('+'));
 
 /** Returns the familiar name of the file that a step writes, such as `the standard unit`; null if it has none. */
-const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
-  if (context === null) return null;
-  return commandOf(step)?.file?.knownAs?.(context) ?? null;
-};
+const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
+  (context && commandOf(step)?.file?.knownAs?.(context)) ?? null;
 
 /** Where effects are shown. A question names a hook without its line, and only a printed plan collapses no file. */
 type Place = 'question' | 'command-page' | 'printed-plan';

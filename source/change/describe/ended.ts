@@ -16,6 +16,7 @@ import {
   panelAction,
   pastedLine,
   verbatimLine,
+  warningLine,
 } from './panel.ts';
 import { formatLabeledValue, type LabeledValue } from './record.ts';
 
@@ -34,9 +35,8 @@ export const releasingPanel = panel(
 );
 
 const leftLockLine = (hosts: readonly HostAddress[]): DraftLine =>
-  line(
+  warningLine(
     msg`The lock could not be removed from ${listHosts(hosts)}. To see whether it is free: ${consoleCommand('lock')}`,
-    { tone: 'warning', label: '▲ ' },
   );
 
 type Ending = { readonly kind: Panel['kind']; readonly title: string; readonly advice?: string };
@@ -98,16 +98,10 @@ const textLines = (lines: readonly TextLine[]) =>
   );
 
 /** Returns the headline of an ended change, and the problems that it left. */
-function resultLines({
-  title,
-  result,
-  problems,
-  end,
-  isProved,
-}: ChangeRecord): readonly (string | DraftLine)[] {
+function resultLines({ title, result, problems, end, isProved }: ChangeRecord) {
   const headline = `${titleWithoutAddresses(title)}: ${result}.`;
-  if (problems) return [line(headline, { tone: 'warning', label: '▲ ' }), '', ...textLines(problems.lines)];
-  if (end === 'given-up') return [line(`${headline} The lock is free.`, { tone: 'warning', label: '▲ ' })];
+  if (problems) return [warningLine(headline), '', ...textLines(problems.lines)];
+  if (end === 'given-up') return [warningLine(`${headline} The lock is free.`)];
   if (end !== 'finished') return [headline];
   return [line(isProved ? `${headline} Containers can talk.` : headline, { tone: 'good', label: '✔ ' })];
 }

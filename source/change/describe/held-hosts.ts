@@ -16,6 +16,8 @@ import {
   onlyInKeyBar,
   panelAction,
   rollbackAction,
+  warningLine,
+  withNotices,
 } from './panel.ts';
 import type { Wait } from './wait.ts';
 
@@ -64,14 +66,13 @@ export function withHeldHosts(run: Run, shown: DraftPanel): DraftPanel {
     held.length === 1
       ? first.result.because
       : msg`${hosts} stay out of service, and owe their hook after-start, until they have a link to another peer.`;
-  const notice = line(text, shown.kind === 'busy' ? {} : { tone: 'warning', label: '▲ ' });
+  const notice = shown.kind === 'busy' ? line(text) : warningLine(text);
   // A host that has just booted may lack the lock, and so take no command.
   const isOffered =
     !maintenanceOf(currentStep(run)) && !shown.actions.some(({ action }) => RIVALS.includes(action));
   const putBack = panelAction('waive', msg`put ${hosts} back into service anyway`, 'put back');
   return {
-    ...shown,
-    lines: ownResults(run).length > 0 ? shown.lines : [notice, line(''), ...shown.lines],
+    ...withNotices(shown, ownResults(run).length > 0 ? [] : [notice]),
     actions: isOffered ? [...shown.actions, putBack] : shown.actions,
   };
 }

@@ -5,7 +5,7 @@ import { openJointOutage, slowHosts } from '../engine/joint-outage.ts';
 import type { Run } from '../engine/run.ts';
 import { TIME_LIMIT } from '../hooks/describe.ts';
 import { nobodyOf } from '../outages/describe.ts';
-import { type DraftPanel, indentedLine, line, panelAction } from './panel.ts';
+import { type DraftPanel, indentedLine, panelAction, warningLine, withNotices } from './panel.ts';
 import type { Wait } from './wait.ts';
 
 // What the screens say while hosts that were drained at once serve nobody.
@@ -34,7 +34,7 @@ export function withOutageClock(run: Run, shown: DraftPanel, now: Millis): Draft
   const outage = openJointOutage(run);
   if (outage === undefined) return shown;
   const text = msg`${nobodyOf(outage)} has served for ${formatClock(now - outage.since)}, since the first drain.`;
-  return { ...shown, lines: [line(text, { tone: 'warning', label: '▲ ' }), line(''), ...shown.lines] };
+  return withNotices(shown, [warningLine(text)]);
 }
 
 /** Returns the question whether to stop waiting, and what to know before answering it. */

@@ -10,7 +10,7 @@ import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
 import { owesByChange } from '../history/debts.ts';
 import { stepHosts } from '../steps/step.ts';
-import { type DraftPanel, line, panelAction } from './panel.ts';
+import { type DraftPanel, panelAction, warningLine, withNotices } from './panel.ts';
 
 // A drain that was broken off leaves its host out of service. After a reboot, no watchdog puts it back.
 
@@ -35,14 +35,10 @@ export function withHostsLeftDrained(run: Run, shown: DraftPanel): DraftPanel {
   if (left.length === 0) return shown;
   const canPutBack = ({ id }: (typeof left)[number]) =>
     run.lock.kind === 'held' && run.prepared.some(({ on }) => on === id) && !isUnreachable(context, id);
+  const notices = left.map(({ text }) => warningLine(text));
   const putBack = panelAction('pause', msg`put ${listHosts(left)} back into service, and pause`, 'put back');
   return {
-    ...shown,
-    lines: [
-      ...left.map(({ text }) => line(text, { tone: 'warning', label: '▲ ' })),
-      line(''),
-      ...shown.lines,
-    ],
+    ...withNotices(shown, notices),
     actions: shown.actions.map((one) => (one.action === 'pause' && left.every(canPutBack) ? putBack : one)),
   };
 }

@@ -7,7 +7,7 @@ import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
 import { seemsDead } from '../history/next-change.ts';
 import { currentOutages } from '../history/outages.ts';
-import { type DraftLine, indentedLine, line, type PanelAction } from './panel.ts';
+import { criticalLine, type DraftLine, indentedLine, type PanelAction, warningLine } from './panel.ts';
 
 /** A reason why a change may not go on without a person. */
 export type Obstacle = {
@@ -36,7 +36,7 @@ export type FindObstacles = (demand: Demand) => readonly Obstacle[];
 
 export const obstacleLines = (obstacles: readonly Obstacle[]): readonly DraftLine[] =>
   obstacles.flatMap(({ text, details = [], hasFailed }) => [
-    line(text, hasFailed ? { tone: 'critical', label: '✖ ' } : { tone: 'warning', label: '▲ ' }),
+    hasFailed ? criticalLine(text) : warningLine(text),
     ...details.map((detail) => indentedLine(detail)),
   ]);
 

@@ -52,6 +52,10 @@ export const line = (text: Message, given: Partial<PanelLine> = {}): DraftLine =
 export const indentedLine = (text: Message, tone: StyledText['tone'] = 'plain', label?: string): DraftLine =>
   line(text, { tone, indent: 2, label });
 
+export const warningLine = (text: Message): DraftLine => line(text, { tone: 'warning', label: '▲ ' });
+
+export const criticalLine = (text: Message): DraftLine => line(text, { tone: 'critical', label: '✖ ' });
+
 /** Builds an indented panel line for a command or a line of a file. */
 export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): PanelLine => ({
   tone,
@@ -143,6 +147,10 @@ export const panel = (
   below,
 });
 
+/** Begins a panel with these lines, and an empty one. */
+export const withNotices = (shown: DraftPanel, notices: readonly DraftLine[]): DraftPanel =>
+  notices.length === 0 ? shown : { ...shown, lines: [...notices, line(''), ...shown.lines] };
+
 /** Renders a panel with the names of the change's hosts. */
 export const renderPanel = (run: Run, draft: DraftPanel): Panel => {
   const withNames = (text: Message) => render(text, runNames(run));
@@ -174,7 +182,7 @@ export const panelAction = (action: ChangeAction, does: Message, label = does): 
 export const onlyInKeyBar = (action: PanelAction): PanelAction => ({ ...action, does: '' });
 
 /** Whether a run is still a plan: it has not taken the cluster's lock. */
-const isPlan = (run: Run): boolean => run.lock.kind === 'none';
+export const isPlan = (run: Run): boolean => run.lock.kind === 'none';
 
 /** Returns the action that leaves a change now: it cancels a plan, and ends or pauses a started change. */
 export const leaveAction = (run: Run): PanelAction => {

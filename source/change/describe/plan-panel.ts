@@ -13,6 +13,7 @@ import { commandTexts, shownPath } from './effects.ts';
 import {
   cancelAction,
   choiceAction,
+  criticalLine,
   type DraftLine,
   type DraftPanel,
   indentedLine,
@@ -52,17 +53,11 @@ function rowLines(run: Run): readonly DraftLine[] {
   });
 }
 
+const labelledLine = (label: string, text: Message) => indentedLine(text, 'plain', label.padEnd(LABEL_WIDTH));
+
 const patchDayLines = ({ procedure }: Run): readonly DraftLine[] => [
-  indentedLine(
-    msg`${listHosts(hostAddresses(procedure.hosts))}, one after the other`,
-    'plain',
-    'Hosts'.padEnd(LABEL_WIDTH),
-  ),
-  indentedLine(
-    'stop weave, wait while you patch or reboot, start weave',
-    'plain',
-    'On each'.padEnd(LABEL_WIDTH),
-  ),
+  labelledLine('Hosts', msg`${listHosts(hostAddresses(procedure.hosts))}, one after the other`),
+  labelledLine('On each', 'stop weave, wait while you patch or reboot, start weave'),
 ];
 
 /** Lists the files that the steps write, the first with its full path and the others by name. Null if none. */
@@ -178,7 +173,7 @@ export const planPanel = (run: Run, ticket: string | null, openFindings: readonl
   const tasks = tasksToConfirm(buildTasks(run));
   const sections = [
     [line(`${fullTitle(run)}?`, { keep: true }), ...aboutLines(run).map((text) => line(text))],
-    [...openFindings.map((text) => line(text, { tone: 'critical', label: '✖ ' })), ...gapLines(run)],
+    [...openFindings.map(criticalLine), ...gapLines(run)],
     rowLines(run),
     run.procedure.isPatchDay ? patchDayLines(run) : stepLines(run, tasks),
   ];

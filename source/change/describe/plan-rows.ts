@@ -75,15 +75,9 @@ const applications: Subject = ({ procedure: { turns, initialState, hosts } }, co
 
 const hooks: Subject = ({ procedure: { turns, initialState } }, context) => {
   const list = listPlannedHooks(turns(initialState), context);
-  return list === null
-    ? []
-    : [
-        {
-          label: 'Hooks',
-          text: () => list,
-          explanation: "These are your site's own programs, and run as root.",
-        },
-      ];
+  if (list === null) return [];
+  const explanation = "These are your site's own programs, and run as root.";
+  return [{ label: 'Hooks', text: () => list, explanation }];
 };
 
 const observers: Subject = ({ procedure: { leftOutObservers = [] } }) =>

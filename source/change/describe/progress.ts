@@ -29,6 +29,7 @@ import {
 import { distinctResults } from './blocked.ts';
 import type { Obstacle } from './obstacles.ts';
 import {
+  criticalLine,
   type DraftLine,
   type DraftPanel,
   indentedLine,
@@ -296,7 +297,7 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Dra
     'bad',
     ['failed', `${effect}${onHost(run, step)}`],
     [
-      line(step.title, { tone: 'critical', label: '✖ ' }),
+      criticalLine(step.title),
       '',
       indentedLine(endSentence(phase.why)),
       ...(earlierOnHost && phase.changed === 'no'

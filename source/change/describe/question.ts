@@ -12,10 +12,12 @@ import { mergeUndos } from '../steps/undo.ts';
 import { detailLines, effectsForLog, questionEffectLines } from './effects.ts';
 import { fallbackReasonLines } from './fallback.ts';
 import {
+  criticalLine,
   type DraftPanel,
   indentedLine,
   leaveAction,
   line,
+  onlyInKeyBar,
   type PanelAction,
   panel,
   panelAction,
@@ -122,7 +124,7 @@ function answerActions(
     ...actions,
     ...rollbackAction(run, step),
     ...skipAction(run, step, hasSeveralHosts),
-    { ...leaveAction(run), does: '' },
+    onlyInKeyBar(leaveAction(run)),
   ];
 }
 
@@ -153,7 +155,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
     'decision',
     isHighRisk ? ['your decision', caution] : 'your decision',
     [
-      ...(rollbackCause ? [line(rollbackCause, { tone: 'critical', label: '✖ ' }), ''] : []),
+      ...(rollbackCause ? [criticalLine(rollbackCause), ''] : []),
       renderForRun(isHighRisk ? withFullNames(run) : run, msg`${title}?`),
       '',
       ...(risks.length > 0 ? [...risks, ''] : []),
@@ -185,7 +187,7 @@ export function aheadPanel(run: Run): DraftPanel | null {
   const answers = question.actions.filter(({ action }) => ['yes', 'first', 'rest'].includes(action));
   return {
     ...question,
-    actions: [...answers, { ...leaveAction(run), does: '' }],
+    actions: [...answers, onlyInKeyBar(leaveAction(run))],
     below: [
       line(`Still checking ${running}. Your answer waits for that.`, { label: '◐ ' }),
       ...question.below,

@@ -1,7 +1,7 @@
 import { formatDuration, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import type { AwaitedApplication, CheckResult } from '../checks/result.ts';
+import type { AwaitedApplication, AwaitedResult } from '../checks/result.ts';
 import { heldHosts } from '../engine/held-hosts.ts';
 import { waivableResults } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
@@ -81,10 +81,8 @@ const failureTitle = ({ isHook }: AwaitedApplication): string =>
 
 const hasStopsLeft = (run: Run): boolean => allSteps(run).slice(run.at).some(stopsWeave);
 
-type Awaited = readonly (CheckResult & { readonly awaited: AwaitedApplication })[];
-
 /** Says what was last seen of applications that have not failed. */
-function seenLines(run: Run, results: Awaited, most: number): readonly DraftLine[] {
+function seenLines(run: Run, results: readonly AwaitedResult[], most: number): readonly DraftLine[] {
   const { due = [], away = [] } = Object.groupBy(results, ({ awaited }) =>
     awaited.seemsWell && awaited.dueAt !== undefined ? 'due' : 'away',
   );
@@ -101,7 +99,10 @@ function seenLines(run: Run, results: Awaited, most: number): readonly DraftLine
 }
 
 /** Sorts applications into those that need a person, and those that may yet come back. */
-export function sortApplications(run: Run, results: Awaited): Required<Pick<Wait, 'seen' | 'obstacles'>> {
+export function sortApplications(
+  run: Run,
+  results: readonly AwaitedResult[],
+): Required<Pick<Wait, 'seen' | 'obstacles'>> {
   const failed = results.filter(({ awaited }) => awaited.hasFailed).slice(0, MAX_FAILED);
   const others = results.filter((result) => !failed.includes(result));
   return {

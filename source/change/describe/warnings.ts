@@ -11,10 +11,10 @@ import {
   type DraftPanel,
   indentedLine,
   leaveAction,
-  line,
   lockHintLines,
   panel,
   panelAction,
+  warningLine,
 } from './panel.ts';
 
 // The operator must accept the warnings of a step's checks before the step can run. This file merges warnings that say
@@ -73,7 +73,7 @@ export const openWarningsKey = (run: Run): string =>
     .join('\n');
 
 const warningLines = ({ shown, alsoOf }: Warning) => [
-  line(shown.because, { tone: 'warning', label: '▲ ' }),
+  warningLine(shown.because),
   ...detailLines(shown.details),
   ...detailLines(describeUncheckedResults([shown])),
   ...(alsoOf.length === 0 ? [] : [indentedLine(msg`The same is true of ${allHostRefs(alsoOf)}.`)]),
