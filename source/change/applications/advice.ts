@@ -1,14 +1,13 @@
 import { rangesOverlap } from '../../host/address.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
 import { relinkCommands, survivesReset } from '../../host/containers.ts';
-import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 import { type ContainerAction, typedAction } from '../../remote/revive.ts';
 import { typedSystemctl } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { unitOn } from '../checks/running.ts';
+import { containersOn, unitOn } from '../checks/running.ts';
 import type { Attachment } from './baseline.ts';
 import type { Comparison } from './compare.ts';
 import { isRestarting } from './health.ts';
@@ -89,10 +88,9 @@ export function repairCommands(
   if (owner) return startUnitCommands(owner);
   if (!current) return null;
   if (current.link?.brokenLink) return relinkCommands(current.link);
-  const { facts } = lookUpHost(context, host);
   const { attachment } = application;
   const lacksEntryPoint =
-    wasReset && attachment?.method === 'proxy' && !survivesReset(knownValue(facts?.containers), current.id);
+    wasReset && attachment?.method === 'proxy' && !survivesReset(containersOn(context, host), current.id);
   if (lacksEntryPoint) return null;
   return containerActions(context, host, current, attachment, wasReset).map((action) => typedAction(action));
 }

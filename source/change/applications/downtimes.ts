@@ -7,6 +7,7 @@ import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedDowntime } from '../../journal/outage.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { startTime } from '../outages/outages.ts';
 import { distinctNames, type Summary } from '../row.ts';
 import { defineState, listField, numberField, type SavedState, saveEach } from '../saved-state.ts';
 import type { Baseline } from './baseline.ts';
@@ -104,10 +105,8 @@ const isDown = ({ verdict }: Comparison): boolean => ['failed', 'recovering', 'l
 
 /** Returns the downtime of an application after this comparison, given the one that was `open`; null if it has none. */
 function measure(one: Comparison, open: Downtime | undefined, scene: Scene): Downtime | null {
-  const {
-    application: { name },
-    verdict,
-  } = one;
+  const { verdict } = one;
+  const { name } = one.application;
   if (!isMeasured(one, scene)) return null;
   const start = open ?? awaySince(one, scene);
   const { since } = start;
@@ -146,13 +145,10 @@ function withVerdict(all: readonly Downtime[], one: Comparison, scene: Scene): r
 /** Two readings may disagree by so much about a host's clock. */
 const CLOCK_TOLERANCE = 3_000;
 
-const weaveStartTime = (context: CheckContext, id: HostAddress): number =>
-  Date.parse(lookUpHost(context, id).container?.startedAt ?? '');
-
 /** Returns, as saved state, the downtimes of a host as it is now. */
 export function saveDowntimes(context: CheckContext, id: HostAddress, baseline: Baseline): SavedState {
   const { joinedAt = 0, retriedAt = 0, lastAnswerAt = 0 } = downtimeState.read(context.saved, id);
-  const weaveStartedAt = weaveStartTime(context, id);
+  const weaveStartedAt = startTime(context, id);
   const stoppedAt = Math.max(baseline.stoppedAt, retriedAt);
   // A stop that was called off has cut nothing off.
   const stop = weaveStartedAt < stoppedAt - CLOCK_TOLERANCE ? 'elsewhere' : baseline.stop;
@@ -182,7 +178,7 @@ export function restartDowntimes(
   earlier: Baseline,
   now: number,
 ): SavedState {
-  const baseline = { ...earlier, backAt: Math.max(earlier.stoppedAt, weaveStartTime(context, id) || 0) };
+  const baseline = { ...earlier, backAt: Math.max(earlier.stoppedAt, startTime(context, id) || 0) };
   const asIfOver = { ...context, saved: { ...context.saved, ...saveBaseline(baseline, id) } };
   return { ...saveDowntimes(asIfOver, id, baseline), ...downtimeState.write({ retriedAt: now }, id) };
 }

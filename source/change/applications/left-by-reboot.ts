@@ -34,11 +34,8 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
 /** Whether a unit starts the container after a reboot: at boot once weave runs, or because the change starts it. */
 function isStartedByUnit(context: CheckContext, id: HostAddress, container: Container): boolean {
   const facts = applicationsOn(context, id);
-  const owner = unitOn(
-    context,
-    id,
-    containerStatesOn(context, id)?.find((one) => one.id === container.id)?.unit ?? null,
-  );
+  const state = containerStatesOn(context, id)?.find((one) => one.id === container.id);
+  const owner = unitOn(context, id, state?.unit ?? null);
   if (!facts || !owner || !isUp(owner) || owner.isTransient) return false;
   return findDependents(facts).all.includes(owner) || (owner.isEnabled && container.method !== 'attach');
 }

@@ -75,6 +75,9 @@ function unreadFileIssue(context: CheckContext, host: HostConfig, kept: Known<un
   );
 }
 
+const namesOf = (units: readonly { readonly name: string }[]) => units.map(({ name }) => name);
+const listUnits = (units: readonly { readonly name: string }[]) => listSome(namesOf(units), MAX_NAMED);
+
 function restartIssues(
   context: CheckContext,
   host: HostConfig,
@@ -83,14 +86,9 @@ function restartIssues(
   const id = host.address;
   const facts = applicationsOn(context, id);
   if (!facts?.graph.known) return [unitsGap(context, id)];
-  const list = (units: readonly { readonly name: string }[]) =>
-    listSome(
-      units.map(({ name }) => name),
-      MAX_NAMED,
-    );
-  const transient = list(runningDependents(facts).filter(({ isTransient }) => isTransient));
-  const owed = list(owedUnits(context, id, change));
-  const refusing = list(
+  const transient = listUnits(runningDependents(facts).filter(({ isTransient }) => isTransient));
+  const owed = listUnits(owedUnits(context, id, change));
+  const refusing = listUnits(
     runningDependents(facts).filter((unit) => unit.refusesManualStart && !isFinishedWork(unit)),
   );
   return [
@@ -156,9 +154,9 @@ function starterIssue(
     ', ',
   );
   const byVerbs = Map.groupBy(starters, ({ verbs }) => verbs.join(' '));
-  const needed = byVerbs.get('')?.map(({ name }) => name) ?? [];
+  const needed = namesOf(byVerbs.get('') ?? []);
   const commands = [...byVerbs].flatMap(([verbs, same]) =>
-    typedSystemctl(...(verbs || 'cat').split(' '), ...same.map(({ name }) => name)),
+    typedSystemctl(...(verbs || 'cat').split(' '), ...namesOf(same)),
   );
   const advice = [
     occasion === 'pause' ? 'Stop that first, and start it again after this change.' : 'Turn that off first.',

@@ -25,8 +25,10 @@ import {
   countAdditions,
   findAdditions,
   findMissingAdditions,
+  followsItsContainer,
   mergeAdditions,
   NO_ADDITIONS,
+  ofNames,
 } from './additions/additions.ts';
 import { additionsToSave } from './additions/capture.ts';
 import { listAdditions, summarizeCommands } from './additions/describe.ts';
@@ -106,9 +108,6 @@ export const stateAfterRestore = (context: CheckContext, id: HostAddress): Saved
   };
   return { ...waitingFlag, ...saveAdditions(stillMissing, id) };
 };
-
-/** Whether a DNS name points to the container that it is registered for, and so follows it to a new address. */
-const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner === holder;
 
 /** Whether any addition needs its old address back, which another peer may have taken by now. */
 const hasFixedAddress = ({ names, exposed }: Additions): boolean =>
@@ -198,7 +197,7 @@ function restoreInJob(host: HostConfig, context: CheckContext, startsUnits: bool
     const container = containerOf(entry);
     return container ? { ...entry, owner: container.name, unit: container.unit } : [];
   });
-  const linesToKeep = formatKept({ names: later, exposed: [] });
+  const linesToKeep = formatKept(ofNames(later));
   return restoreApplications(
     host,
     { ...all, names, ownNames, followingNames, startsUnits, linesToKeep },
@@ -234,7 +233,7 @@ export const restoreStep = (
     const missing = missingOn(context, host.address);
     // The command replaces the host's file, so what is still needed must be known.
     const onHost = keptOnHost(context, host.address) ?? NO_ADDITIONS;
-    const toKeep = missing ? { names: missing.waiting, exposed: [] } : onHost;
+    const toKeep = missing ? ofNames(missing.waiting) : onHost;
     const toRestore = missing?.restorable ?? NO_ADDITIONS;
     // A person confirms this step before weave stops, when nothing is missing yet. So show what will be lost.
     const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);

@@ -56,7 +56,7 @@ export const startsByReboot: ContainerRisk = (context, hosts) => {
     return groupsBy(found, ({ names }) => names.join()).map((same) => {
       const { names } = same[0];
       const command = shellRef([remedy, ...names.map(quote)].join(' '));
-      return msg`A reboot of ${listHosts(same.map(({ id }) => id))} starts ${names.length > 1 ? several : one}: ${listSome(names, ', ')}. To prevent that, run there: ${command}.`;
+      return msg`A reboot of ${listHosts(same)} starts ${names.length > 1 ? several : one}: ${listSome(names, ', ')}. To prevent that, run there: ${command}.`;
     });
   });
   return warnings.length > 0 ? joinMessages(warnings) : null;

@@ -8,6 +8,7 @@ import {
   prerequisitesOf,
 } from '../../host/applications/dependents.ts';
 import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
@@ -34,10 +35,8 @@ export const restoresUnits = (saved: SavedState, id: HostAddress): boolean =>
 /** The change that stops weave. With `isWayBack` it undoes an earlier one, which may have broken applications. */
 export type StoppingChange = { readonly id: string; readonly isWayBack: boolean };
 
-export function keptUnitsOn(context: CheckContext, id: HostAddress): KeptUnits | undefined {
-  const kept = applicationsOn(context, id)?.kept;
-  return kept?.known ? kept.value : undefined;
-}
+export const keptUnitsOn = (context: CheckContext, id: HostAddress): KeptUnits | undefined =>
+  knownValue(applicationsOn(context, id)?.kept);
 
 /** Returns the units that this change has yet to start on a host; undefined if that is not known. */
 export const unstartedUnits = (context: CheckContext, id: HostAddress): readonly string[] | undefined =>
@@ -111,7 +110,7 @@ export function formatUnitsToKeep(
   { named, isRestart }: StopDetails,
 ): readonly string[] {
   const facts = applicationsOn(context, id);
-  const units = facts?.graph.known ? facts.graph.value.units : new Map();
+  const units = knownValue(facts?.graph)?.units ?? new Map();
   const owed = owedUnits(context, id, change);
   const kindOf = (unit: RelatedUnit) => {
     if (owed.includes(unit)) return 'stopped';

@@ -4,14 +4,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { type Check, type CheckContext, check, checkOn } from '../checks/check.ts';
 import { checkHostFacts } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
-import {
-  type AwaitedApplication,
-  block,
-  type CheckResult,
-  inconclusive,
-  warn,
-  withCommands,
-} from '../checks/result.ts';
+import { type AwaitedResult, block, inconclusive, warn, withCommands } from '../checks/result.ts';
 import { isWaived } from '../decisions.ts';
 import type { SavedState } from '../saved-state.ts';
 import { expectedUnits, savedBaseline } from './baseline.ts';
@@ -33,12 +26,9 @@ export function awaitedResult(
   context: CheckContext,
   missing: Missing,
   resetHosts: Watch['resetHosts'],
-): CheckResult & { readonly awaited: AwaitedApplication } {
-  const {
-    host,
-    application,
-    verdict: { state, dueIn },
-  } = missing;
+): AwaitedResult {
+  const { host, application } = missing;
+  const { state, dueIn } = missing.verdict;
   const { sentence, commands } = explain(context, missing, resetHosts);
   const dueAt = dueIn === undefined ? undefined : (context.readings.get(host)?.at ?? context.now) + dueIn;
   return {

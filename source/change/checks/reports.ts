@@ -2,7 +2,7 @@ import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { withSyncSource } from '../../cluster/describe/sync-sources.ts';
 import type { HostReport } from '../../cluster/ipam/owners.ts';
-import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
+import { describeProblems, failedResults, hostsInState, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerRef } from '../../weave/peer-report.ts';
 import { type Check, type CheckContext, checkFactory, checkOn } from './check.ts';
@@ -117,7 +117,7 @@ export const checkRule = (
       return level(
         msg`${joinMessages(describeProblems(rule, results))} ${withSyncSource(context.view, rule.action, { withCommand: true })}`,
       );
-    const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+    const unknown = hostsInState(results, 'unknown');
     const isKnownSomewhere = unknown.length < results.length;
     if (unknown.length === 0 || (rule.from === 'weave' && isKnownSomewhere))
       return passWithout(

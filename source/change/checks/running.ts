@@ -1,7 +1,7 @@
 import type { ApplicationFacts } from '../../host/applications/application-facts.ts';
-import type { ContainerState } from '../../host/applications/container-states.ts';
 import { findDependents } from '../../host/applications/dependents.ts';
 import type { RelatedUnit } from '../../host/applications/units.ts';
+import type { HostContainers } from '../../host/containers.ts';
 import { whyUnknown } from '../../host/facts/fact-gaps.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -19,13 +19,11 @@ export function unitOn(context: CheckContext, id: HostAddress, name: string | nu
   return graph?.known && name !== null ? graph.value.units.get(name) : undefined;
 }
 
-export function containerStatesOn(
-  context: CheckContext,
-  id: HostAddress,
-): readonly ContainerState[] | undefined {
-  const containers = applicationsOn(context, id)?.containers;
-  return containers?.known ? containers.value : undefined;
-}
+export const containerStatesOn = (context: CheckContext, id: HostAddress) =>
+  knownValue(applicationsOn(context, id)?.containers);
+
+export const containersOn = (context: CheckContext, id: HostAddress): HostContainers | undefined =>
+  knownValue(lookUpHost(context, id).facts?.containers);
 
 /** Returns the names of the running containers on a host whose units stop with weave. */
 export function containersStoppingWithWeave(context: CheckContext, id: HostAddress): readonly string[] {
@@ -37,10 +35,8 @@ export function containersStoppingWithWeave(context: CheckContext, id: HostAddre
 }
 
 /** Returns the time by the host's clock at which it was read. */
-export function readingTime(context: CheckContext, id: HostAddress): number {
-  const clock = lookUpHost(context, id).facts?.clock;
-  return clock?.known ? clock.value : (context.wall ?? 0);
-}
+export const readingTime = (context: CheckContext, id: HostAddress): number =>
+  knownValue(lookUpHost(context, id).facts?.clock) ?? context.wall ?? 0;
 
 /** Returns the time that the host's clock shows now; null if the host was not read. */
 export function hostTime(context: CheckContext, id: HostAddress): number | null {

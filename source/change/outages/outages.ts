@@ -60,7 +60,7 @@ export function withOutages(saved: SavedState, outages: readonly HostOutage[]): 
 }
 
 /** Returns when weave's container was started, in ms; NaN if there is none. */
-const startTime = (context: CheckContext, id: HostAddress): number =>
+export const startTime = (context: CheckContext, id: HostAddress): number =>
   Date.parse(lookUpHost(context, id).container?.startedAt ?? '');
 
 /** Returns a word that tells one start of weave from the next. It is short, because a lock record has little room. */

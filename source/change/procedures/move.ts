@@ -167,7 +167,6 @@ export const movePeer = defineProcedure({
   key: { name: 'M', isOffered: (view) => findMoves(view).length > 0 },
   // Work with all linked hosts, since no PEERS names the moved host at its new address yet.
   members: 'linked',
-  // If a cluster is named "move", `weave-console move` still opens that cluster.
   params: moveParams,
   build: buildChecklist,
 });

@@ -1,3 +1,4 @@
+import { clean } from '../../base/text/clean.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import {
   COMMON_NAME,
@@ -106,7 +107,7 @@ const PART_OF_UNIT =
  * Returns the name of a setting for a message, or a description if the name may be secret.
  * If the environment file with the text `file` sets the variable, its line number is given instead.
  */
-export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
+const redactSettingName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
   if (/^--/.test(name))
     return isShownOption(name) || isCommonName(name) ? name : 'an option with a hidden name';
   // A setting may name its variable as `$PEERS` or as `options in PEERS`.
@@ -115,6 +116,10 @@ export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file =
   const entry = parseEnvironmentFile(file).entries.findLast((assignment) => assignment.name === name);
   return entry ? variableInLine(entry.firstLine) : UNNAMED;
 };
+
+/** Lists the names of settings for a message, each as `redactSettingName` gives it. */
+export const listSettingNames = (names: readonly string[], passed = USUAL_VARIABLES, file = ''): string =>
+  names.map((name) => clean(redactSettingName(name, passed, file), 80)).join(', ');
 
 /** A word without its quotes, and as it is written. */
 export type Word = { readonly text: string; readonly written: string };

@@ -6,8 +6,7 @@ import type { Container, DnsEntry, HostContainers } from '../../../host/containe
 import type { HostAddress } from '../../../host/inventory.ts';
 import { isContainerId } from '../../../host/unattached-containers.ts';
 import type { CheckContext } from '../../checks/check.ts';
-import { lookUpHost } from '../../checks/host-lookup.ts';
-import { containerStatesOn } from '../../checks/running.ts';
+import { containerStatesOn, containersOn } from '../../checks/running.ts';
 import { keptUnitsOn } from '../stopped-units.ts';
 import { findRemovedNames } from './removed-names.ts';
 
@@ -42,6 +41,11 @@ export type Additions = {
 /** The additions of a peer that has none. */
 export const NO_ADDITIONS: Additions = { names: [], exposed: [] };
 
+export const ofNames = (names: readonly AddedName[] = []): Additions => ({ names, exposed: [] });
+
+/** Whether a DNS name points to the container that it is registered for, and so follows it to a new address. */
+export const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner === holder;
+
 /** Returns the number of names and addresses. */
 export const countAdditions = ({ names, exposed, unmasqueraded = [] }: Additions): number =>
   names.length + exposed.length + unmasqueraded.length;
@@ -56,12 +60,6 @@ export const mergeAdditions = (...all: readonly Additions[]): Additions => {
     exposed: [...new Set(all.flatMap(({ exposed }) => exposed))],
     ...(unmasqueraded.length > 0 && { unmasqueraded }),
   };
-};
-
-/** Returns the containers of a host as they were read for the change, if they are known. */
-export const containersOn = (context: CheckContext, id: HostAddress): HostContainers | undefined => {
-  const containers = lookUpHost(context, id).facts?.containers;
-  return containers?.known ? containers.value : undefined;
 };
 
 /** Returns the containers of each peer. Of a host that both the change and polling have read, the later reading counts. */
@@ -82,13 +80,8 @@ const holdersByAddress = memoize((context: CheckContext) =>
 );
 
 /** Returns a host's names in weaveDNS: all if they were read for a change, and otherwise those that polling lists. */
-function entriesOn({
-  dnsEntries,
-  attached,
-  foreignNames = [],
-  exposed = [],
-  exposedNames = [],
-}: HostContainers) {
+function entriesOn(containers: HostContainers) {
+  const { dnsEntries, attached, foreignNames = [], exposed = [], exposedNames = [] } = containers;
   const entriesOf = (owner: string, [cidr = '']: readonly string[], names: readonly string[] | null) =>
     (names ?? []).map((name): DnsEntry => ({ owner, address: withoutPrefix(cidr), name }));
   return (

@@ -4,12 +4,12 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, check } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
 import { inconclusive } from '../../checks/result.ts';
+import { containersOn } from '../../checks/running.ts';
 import { plannedHosts } from '../../hooks/state.ts';
 import type { SavedState } from '../../saved-state.ts';
 import {
   type AddedName,
   type Additions,
-  containersOn,
   countAdditions,
   findAdditions,
   leadsElsewhere,

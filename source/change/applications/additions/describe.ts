@@ -7,20 +7,19 @@ import type { Command } from '../../../remote/command.ts';
 import { typedWeave } from '../../../remote/typed-line.ts';
 import type { CheckContext } from '../../checks/check.ts';
 import { lookUpHost } from '../../checks/host-lookup.ts';
+import { containersOn } from '../../checks/running.ts';
 import { expectsContainers } from '../baseline.ts';
 import {
   type AddedName,
   type Additions,
   containerOfUnit,
-  containersOn,
   countAdditions,
   findMissingAdditions,
+  followsItsContainer,
   NO_ADDITIONS,
+  ofNames,
 } from './additions.ts';
 import { additionsState, keptOnHost, savedAdditions } from './saved-additions.ts';
-
-/** Whether a DNS name was registered for the same container (`owner`) that had its address (`holder`). */
-const pointsToItsOwner = ({ owner, holder }: AddedName): boolean => owner === holder;
 
 const MAX_COMMANDS = 20;
 
@@ -63,7 +62,7 @@ const commandsFor = (
       attached.find((container) => container.id === owner)?.name ??
       containerOfUnit(context, host.address, owner)?.name ??
       owner;
-    return pointsToItsOwner(entry) ? [container] : [address, container];
+    return followsItsContainer(entry) ? [container] : [address, container];
   };
   const forNames = names.map((entry) =>
     typedWeave(host, entry.isRemoved ? 'dns-remove' : 'dns-add', ...dnsAddArguments(entry), '-h', entry.name),
@@ -144,10 +143,10 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
   // `missing.waiting` has the names whose container is off the network. A container's own names matter only while the
   // change still waits for containers here. Otherwise it has come back and ended since, and needs no name.
   const isStillNeeded = (entry: AddedName) =>
-    !pointsToItsOwner(entry) ||
+    !followsItsContainer(entry) ||
     expectsContainers(context.saved, id) ||
     containerOfUnit(context, id, entry.owner);
-  const waiting = { names: missing.waiting.filter(isStillNeeded), exposed: [] };
+  const waiting = ofNames(missing.waiting.filter(isStillNeeded));
   if (countAdditions(restorable) > 0)
     lines.push(msg`${host} lacks ${listAdditions(restorable)}. Run there:${commands(restorable)}`);
   if (countAdditions(waiting) > 0)
@@ -158,7 +157,7 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
     lines.push(
       msg`Not restored on ${host}, because another container or host has the address now: ${listAdditions(taken)}.`,
     );
-  const moved = { names: missing.moved, exposed: [] };
+  const moved = ofNames(missing.moved);
   if (countAdditions(moved) > 0)
     lines.push(
       msg`Not restored on ${host}, because the name leads elsewhere now: ${listAdditions(moved)}. If it is to lead here, too, run there:${commands(moved)}`,

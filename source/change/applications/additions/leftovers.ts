@@ -9,17 +9,18 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../../checks/ch
 import { lookUpHost } from '../../checks/host-lookup.ts';
 import { mergeIssues } from '../../checks/merge-results.ts';
 import { unchecked, warn } from '../../checks/result.ts';
+import { containersOn } from '../../checks/running.ts';
+import { hostAddresses } from '../../steps/step.ts';
 import {
-  type AddedName,
   type Additions,
   containerOfUnit,
-  containersOn,
   countAdditions,
   findMissingAdditions,
   followContainer,
   leadsElsewhere,
   mergeAdditions,
   NO_ADDITIONS,
+  ofNames,
 } from './additions.ts';
 import { listAdditions } from './describe.ts';
 import { countDamagedLines, keptOnHost } from './saved-additions.ts';
@@ -35,8 +36,6 @@ type Leftovers = {
   /** The names and addresses that somebody else has by now. */
   readonly superseded: Additions;
 };
-
-const ofNames = (names: readonly AddedName[] = []): Additions => ({ names, exposed: [] });
 
 /** Sorts what a host's file has and its weave lacks. */
 export function findLeftovers(context: CheckContext, id: HostAddress): Leftovers {
@@ -102,10 +101,7 @@ function leftoverIssues(context: CheckContext, host: HostConfig) {
 /** Warns of what earlier changes have left in the files of these hosts, and says what becomes of it. */
 export const warnOfLeftovers = (hosts: readonly HostConfig[]): Check =>
   checkOn(
-    readsOn(
-      hosts.map(({ address }) => address),
-      'names',
-    ),
+    readsOn(hostAddresses(hosts), 'names'),
     'saved-names',
     'No earlier change has left names or addresses to restore',
     (context) => {

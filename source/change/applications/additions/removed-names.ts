@@ -1,9 +1,8 @@
 import { withoutPrefix } from '../../../host/address.ts';
 import { type DnsEntry, hasOwnLink } from '../../../host/containers.ts';
-import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../../checks/check.ts';
-import { lookUpHost } from '../../checks/host-lookup.ts';
+import { containersOn } from '../../checks/running.ts';
 import { hooksOn } from '../../hooks/state.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
 
@@ -19,7 +18,7 @@ function isDrained(context: CheckContext, id: HostAddress): boolean {
 }
 
 function findAbsentHostNames(context: CheckContext, id: HostAddress): readonly DnsEntry[] {
-  const { dns, dnsEntries, attached = [] } = knownValue(lookUpHost(context, id).facts?.containers) ?? {};
+  const { dns, dnsEntries, attached = [] } = containersOn(context, id) ?? {};
   if (!dns?.listenAddress || dnsEntries === undefined) return [];
   const keyOf = ({ owner, address, name }: DnsEntry) => `${owner} ${address} ${name.toLowerCase()}`;
   const registered = new Set(dnsEntries.map(keyOf));

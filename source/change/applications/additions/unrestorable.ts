@@ -6,7 +6,7 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../../checks/ch
 import { lookUpHost } from '../../checks/host-lookup.ts';
 import { mergeIssues, uncheckedFor } from '../../checks/merge-results.ts';
 import { type CheckIssue, warn } from '../../checks/result.ts';
-import { containersOn } from './additions.ts';
+import { containersOn } from '../../checks/running.ts';
 
 /** Returns a sentence about the names that a start of weave loses, and no step puts back; null if there are none. */
 function describeUnlistedNames(

@@ -1,10 +1,9 @@
-import { clean } from '../../../base/text/clean.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
 import { parseEnvironmentFile } from '../../../host/files/environment-file.ts';
 import { asSetting, isHostSpecificListener } from '../../../host/files/host-specific-settings.ts';
-import { redactSettingName } from '../../../host/files/redaction.ts';
+import { listSettingNames } from '../../../host/files/redaction.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { passedVariables } from '../../../host/startup/startup.ts';
 import { mentions } from '../../../host/startup/startup-settings.ts';
@@ -61,10 +60,6 @@ function identitySettings(
   }
   return names;
 }
-
-/** Lists the names of settings for a message. A name that may be part of a secret in `fileText` is redacted. */
-const listRedacted = ({ sourceFacts }: ConfigCopy, names: readonly string[], fileText = ''): string =>
-  names.map((name) => clean(redactSettingName(name, passedVariables(sourceFacts), fileText), 80)).join(', ');
 
 /** The message for a host whose name or address is in these settings, which a copy would treat as shared. */
 const identityInSharedSettings = (host: HostAddress, settingNames: string) =>
@@ -128,13 +123,14 @@ export const keepsOwnIdentity = (
       const ofSource = { host: from, settings: sharedSettings(newText ?? '', rules) };
       const ofTarget = { host: id, settings: sharedSettings(oldText, rules) };
 
+      const passed = passedVariables(copy.sourceFacts);
       const copiedFromSource = identitySettings(context, copy, ofSource, ofTarget);
       if (copiedFromSource.length > 0)
-        return identityInSharedSettings(from, listRedacted(copy, copiedFromSource, sourceText));
+        return identityInSharedSettings(from, listSettingNames(copiedFromSource, passed, sourceText));
 
       const lostByTarget = identitySettings(context, copy, ofTarget, ofSource);
       if (lostByTarget.length > 0)
-        return identityInSharedSettings(id, listRedacted(copy, lostByTarget, oldText));
+        return identityInSharedSettings(id, listSettingNames(lostByTarget, passed, oldText));
 
       return warnOfUncopiedListeners({ from, id, path }, sourceText, newText);
     }),

@@ -9,6 +9,7 @@ import { type Check, type CheckContext, check, checkOn } from '../check.ts';
 import { lookUpHost, toRuleContext } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
+import type { CopySourceLookup } from '../service/obstacles.ts';
 import { symptomId } from '../symptoms.ts';
 
 // Weave encrypts if it is started with a password, and links only with peers that have the same one. These checks
@@ -110,10 +111,7 @@ export const restartsWithSamePassword = (id: HostAddress, others: readonly HostA
   );
 
 /** Checks that a new host, which gets the files of `from`, gets the password that the members run with. */
-export const copyHasClusterPassword = (
-  from: (context: CheckContext) => HostAddress | null,
-  members: readonly HostAddress[],
-): Check =>
+export const copyHasClusterPassword = (from: CopySourceLookup, members: readonly HostAddress[]): Check =>
   check(symptomId('copy-encrypts'), 'The new host gets the password that the peers run with', (context) => {
     const source = from(context);
     return source === null ? null : passwordIssue(context, source, members);

@@ -1,17 +1,17 @@
-import { clean } from '../../../base/text/clean.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import type { Setting } from '../../../host/files/host-specific-settings.ts';
-import { redactSettingName } from '../../../host/files/redaction.ts';
+import { listSettingNames } from '../../../host/files/redaction.ts';
 import { formatLocation } from '../../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
-import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import type { HostConfig } from '../../../host/inventory.ts';
 import { settingsInUnit } from '../../../host/startup/copy-unit.ts';
 import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { hostSpecificSettings, settingsOfHost } from '../../../host/startup/startup-settings.ts';
-import { type Check, type CheckContext, checkOn } from '../check.ts';
+import { type Check, checkOn } from '../check.ts';
 import { UNKNOWN_HOST } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, isSentence as isBlockingMessage } from '../result.ts';
+import type { CopySourceLookup } from '../service/obstacles.ts';
 import { type ConfigCopy, prepareConfigCopy } from './config-copy.ts';
 import { type ComparedPart, predictFactsAfterCopy } from './facts-after-copy.ts';
 import { issueForMissingSetting } from './missing-setting.ts';
@@ -65,7 +65,7 @@ const issuesForLostSettings = (
   settingsInUnit(targetFacts)
     .filter((setting) => rules.isOwn(setting) && !settingsAfterCopy.has(setting.name))
     .map(({ name, directive }) => {
-      const redactedName = clean(redactSettingName(name, passedVariables(targetFacts)), 80);
+      const redactedName = listSettingNames([name], passedVariables(targetFacts));
       const advice = 'Edit the unit there by hand.';
       return msg`The copy would lose ${redactedName} in ${formatLocation(directive)} on ${hostRef(to.address)}. ${advice}`;
     });
@@ -75,7 +75,7 @@ const issuesForLostSettings = (
  * `findSource` picks the host to copy from when the check runs.
  */
 export const hasHostSpecificValues = (
-  findSource: (context: CheckContext) => HostAddress | null,
+  findSource: CopySourceLookup,
   to: HostConfig,
   part: ComparedPart,
 ): Check => {

@@ -6,7 +6,7 @@ import {
   isHostSpecific as isNameOrAddress,
   type Setting,
 } from '../../../host/files/host-specific-settings.ts';
-import { redactSettingName } from '../../../host/files/redaction.ts';
+import { listSettingNames } from '../../../host/files/redaction.ts';
 import { displayPath, formatLocation } from '../../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import { settingsInUnit } from '../../../host/startup/copy-unit.ts';
@@ -27,7 +27,7 @@ import type { ConfigCopy } from './config-copy.ts';
 /** Returns the name of a setting as it may be shown. It is redacted if it could be part of a secret. */
 const shownName = (facts: HostFacts, setting: Setting): string => {
   const fileText = analyzeStartup(facts).variables.get(setting.name)?.file?.content?.reveal();
-  return clean(redactSettingName(setting.name, passedVariables(facts), fileText), 80);
+  return listSettingNames([setting.name], passedVariables(facts), fileText);
 };
 
 /** Whether the target must have a value of its own for one of the source's host-specific settings. */

@@ -1,9 +1,8 @@
 import { mostCommon } from '../../../base/majority.ts';
-import { clean } from '../../../base/text/clean.ts';
 import { listHosts, listNames } from '../../../base/text/formatting.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
-import { redactSettingName } from '../../../host/files/redaction.ts';
+import { listSettingNames } from '../../../host/files/redaction.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { withoutApi } from '../../../host/startup/docker-api.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
@@ -41,14 +40,11 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
     const from = hostWithMostSettings(context, ids);
     const kept = from === null ? new Map() : sharedFileSettings(context, from);
     return checkFactsOfEach(context, readableHosts(context, ids), ({ file }, id) => {
-      const lostSettings = [...sharedFileSettings(context, id)].filter(
-        ([name, value]) => kept.get(name) !== value,
+      const lost = [...sharedFileSettings(context, id)].flatMap(([name, value]) =>
+        kept.get(name) === value ? [] : name,
       );
-      if (lostSettings.length === 0) return whyNotEditable(context, id, file);
-      const content = file.content?.reveal();
-      const names = lostSettings
-        .map(([name]) => clean(redactSettingName(name, undefined, content), 80))
-        .join(', ');
+      if (lost.length === 0) return whyNotEditable(context, id, file);
+      const names = listSettingNames(lost, undefined, file.content?.reveal());
       const advice = 'Make them the same by hand.';
       return msg`${file.path} on ${hostRef(id)} sets ${names} otherwise than ${hostRef(from)}. ${advice}`;
     });

@@ -69,7 +69,7 @@ const optionValueObstacle = ({ after, values }: Edited): Obstacle | null => {
 const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
   const old = listeners(runningOptions(before));
   const next = listeners(nextOptions(after));
-  const routes = after.routes.known ? after.routes.value : null;
+  const routes = knownValue(after.routes);
   const unroutable = next.find(({ host }) => {
     if (!isIpv4(host) || isLoopback(host)) return false;
     const isNewAddress = !old.some((listener) => listener.host === host);

@@ -25,6 +25,7 @@ import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } fro
 import { reliesOnDiscovery } from '../membership/peer-lists.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, isSentence, warn } from '../result.ts';
+import type { CopySourceLookup } from '../service/obstacles.ts';
 import { obstaclesToIssues } from '../service/obstacles.ts';
 
 // Checks of the way in which a host's systemd unit starts weave. They rest on `analyzeStartup`, whose `list` says where
@@ -148,7 +149,7 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
  * `from` returns the host whose unit is copied. The paths for which `isReplaced` returns true are not required.
  */
 export const hasUnitDependencies = (
-  from: (context: CheckContext) => HostAddress | null,
+  from: CopySourceLookup,
   id: HostAddress,
   isReplaced: (path: string) => boolean,
 ): Check =>
@@ -170,7 +171,7 @@ export const hasUnitDependencies = (
  * Checks that the files of `from` give a new host the IP range that the peers run with. Otherwise it can't link with
  * them.
  */
-export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress | null): Check =>
+export const copyHasClusterRange = (from: CopySourceLookup): Check =>
   check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
     const source = from(context);
     const { facts } = lookUpHost(context, source ?? UNKNOWN_HOST);

@@ -6,7 +6,7 @@ import { ADMIN_UNIT_DIR, pathOnHost } from '../../../cluster/host-layout.ts';
 import { unitRule } from '../../../cluster/rules/consistency-rules.ts';
 import { matchesFilePattern, parseEnvironmentPaths } from '../../../host/files/environment-paths.ts';
 import { type FileDiff, fileDiff } from '../../../host/files/file-diff.ts';
-import { redactSettingName } from '../../../host/files/redaction.ts';
+import { listSettingNames } from '../../../host/files/redaction.ts';
 import { displayPath } from '../../../host/files/unit-directives.ts';
 import { redactUnit } from '../../../host/files/unit-redaction.ts';
 import { usedVariables } from '../../../host/files/weave-variables.ts';
@@ -329,9 +329,7 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
             msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. ${advice}`,
           );
         }
-        const names = differing
-          .map((name) => clean(redactSettingName(name, passedVariables(source)), 80))
-          .join(', ');
+        const names = listSettingNames(differing, passedVariables(source));
         return msg`${hostRef(id)} would launch weave with another ${names} than ${hostRef(from)}. Correct its unit first.`;
       }),
     ),

@@ -1,13 +1,12 @@
 import { mostCommon } from '../../../base/majority.ts';
 import { memoize } from '../../../base/memoize.ts';
-import { clean } from '../../../base/text/clean.ts';
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { type Adoption, type ByHand, planAdoption } from '../../../cluster/adoption.ts';
 import { ADMIN_UNIT_DIR } from '../../../cluster/host-layout.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/owners.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { hostPart, isIp } from '../../../host/address.ts';
-import { redactSettingName } from '../../../host/files/redaction.ts';
+import { listSettingNames } from '../../../host/files/redaction.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import {
@@ -22,7 +21,7 @@ import { settingsOfHost } from '../../../host/startup/startup-settings.ts';
 import type { TakeOverOptions } from '../../../remote/take-over.ts';
 import { guideUnit, hasPlainUnitPaths } from '../../../remote/unit.ts';
 import { changeState } from '../../saved-state.ts';
-import { type Check, type CheckContext, check, readsOn, withReads } from '../check.ts';
+import { type Check, type CheckContext, check, checkOn, readsOn, withReads } from '../check.ts';
 import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { answeringPeerReports } from '../reports.ts';
@@ -206,8 +205,7 @@ const dormantSettingsIssue = (id: HostAddress, facts: HostFacts, factsAfter: Hos
   const after = launchSettings(factsAfter);
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
   if (changed.length === 0) return null;
-  const content = facts.file.content?.reveal();
-  const names = changed.map((name) => clean(redactSettingName(name, undefined, content), 80)).join(', ');
+  const names = listSettingNames(changed, undefined, facts.file.content?.reveal());
   return msg`${facts.file.name} on ${hostRef(id)} sets ${names}, which weave doesn't get now. Delete that there first.`;
 };
 
@@ -235,23 +233,22 @@ const whyNotAdoptable = (
  * Checks that each readable host's list of peers can be moved to an environment file without changing other
  * settings.
  */
-export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
-  withReads(
-    readsOn([...adoptions.keys()], 'launch'),
-    check('adoptable', 'The list of peers can be moved to an environment file', (context) => {
-      const ids = [...adoptions.keys()];
-      // The planners take the complete list from the saved state, but this check runs before it is saved.
-      const withPeerList = {
-        ...context,
-        saved: changeState.write({ peerList: completePeerList(context, ids) }),
-      };
-      return mergeIssues(
-        [...adoptions].map(([id, planner]) =>
-          readableHosts(context, ids).includes(id) ? whyNotAdoptable(withPeerList, id, planner) : null,
-        ),
-      );
-    }),
-  );
+export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check => {
+  const ids = [...adoptions.keys()];
+  const title = 'The list of peers can be moved to an environment file';
+  return checkOn(readsOn(ids, 'launch'), 'adoptable', title, (context) => {
+    // The planners take the complete list from the saved state, but this check runs before it is saved.
+    const withPeerList = {
+      ...context,
+      saved: changeState.write({ peerList: completePeerList(context, ids) }),
+    };
+    return mergeIssues(
+      [...adoptions].map(([id, planner]) =>
+        readableHosts(context, ids).includes(id) ? whyNotAdoptable(withPeerList, id, planner) : null,
+      ),
+    );
+  });
+};
 
 /** Checks that every linked peer is in the config. Any other peer would be missing from the complete PEERS list. */
 export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>

@@ -133,7 +133,7 @@ export const targetsAt = (context: CheckContext, on: HostAddress, address: strin
   lookUpHost(context, on).report?.targets.filter((target) => hostPart(target) === address) ?? [];
 
 /** Creates a check of one peer that is inconclusive while its weave doesn't answer. */
-const answeringPeerCheck: ReturnType<typeof peerCheck> = (...given) => peerCheck(inconclusive)(...given);
+const answeringPeerCheck = peerCheck(inconclusive);
 
 /** Checks that weave on `on` has the new address among its connection targets. */
 export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =>

@@ -17,7 +17,7 @@ import {
   hasNoFullList,
   peerListRule,
 } from '../../../cluster/rules/peer-list-rules.ts';
-import { describeProblems, failedResults } from '../../../cluster/rules/rule.ts';
+import { describeProblems, failedResults, hostsInState } from '../../../cluster/rules/rule.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { FileState } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -39,7 +39,6 @@ import {
   resolvePeerList,
   toRuleContext,
   UNKNOWN_HOST,
-  unreadableHostIssue,
 } from '../host-lookup.ts';
 import { whyNotRoot } from '../hosts.ts';
 import { mergeIssues } from '../merge-results.ts';
@@ -147,7 +146,7 @@ function incompleteListIssue(
   }
   if (failedResults(results).length > 0)
     return msg`${joinMessages(describeProblems(peerListRule, results))} ${adviseOnDrift(context, members, joining)}`;
-  const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+  const unknown = hostsInState(results, 'unknown');
   if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
 
   const unconfigured = findUnconfiguredPeers(cluster, members);
@@ -226,10 +225,7 @@ export const whyNotEditable = (
 /** Checks that the host's environment file can be edited, and that it sets PEERS, unless the host `isAlone` so far. */
 export const peerListEditable = (id: HostAddress, isAlone = false): Check =>
   predictable(
-    checkOn([id], `file:${id}`, msg`PEERS on ${hostRef(id)} can be edited`, (context) => {
-      const host = lookUpHost(context, id);
-      if (host.facts === null) return unreadableHostIssue(host);
-      const { file } = host.facts;
+    hostCheck(id, `file:${id}`, msg`PEERS on ${hostRef(id)} can be edited`, ({ file }, context) => {
       if (file.state !== 'unreadable' && file.peers === null && !isAlone)
         return msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${SYNC_ADVICE} first.`;
       return whyNotEditable(context, id, file);

@@ -16,7 +16,7 @@ import { type Check, type CheckContext, check, mandatoryCheck } from '../check.t
 import { isAddressOfHost, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
-import { type CheckIssue, inconclusive, pass, warn, warnUnless, wrongChange } from '../result.ts';
+import { type CheckIssue, inconclusive, isBlocking, pass, warn, warnUnless, wrongChange } from '../result.ts';
 import { symptomId } from '../symptoms.ts';
 import { adviceIfSeen, describeMove, startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
@@ -254,7 +254,7 @@ export const withStopAllowed = (
   ...original,
   run: (context) => {
     const result = original.run(context);
-    const isInTheWay = (result.level === 'block' || result.level === 'unknown') && !result.unread;
+    const isInTheWay = isBlocking(result) && !result.unread;
     if (member || !isInTheWay || !isRunningAfterRemoval(context, id)) return result;
     // A host that works with the peers does no harm, and a stop would only cut its containers off.
     if (hasJoined(context.view, id) && ownsAddresses(context, id)) return result;

@@ -5,10 +5,11 @@ import { countContainers, survivesReset } from '../../../host/containers.ts';
 import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
-import { type Check, type CheckContext, check, readsOn, withReads } from '../check.ts';
-import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
+import { type Check, type CheckContext, checkOn, readsOn, withReads } from '../check.ts';
+import { checkHostFacts, factsOfHosts, isWeaveStopped } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, warn } from '../result.ts';
+import { containersOn } from '../running.ts';
 import { describeWhenToMove } from './relocation.ts';
 
 // Warns of the containers that don't get the weave network back by themselves after a change. That depends on
@@ -23,10 +24,8 @@ export const listSome = (names: readonly string[], separator = ' ', total = name
 };
 
 /** Returns the containers on the weave network of a host; none if that is not known. */
-export const attachedContainers = (context: CheckContext, id: HostAddress): readonly Container[] => {
-  const containers = lookUpHost(context, id).facts?.containers;
-  return containers?.known ? containers.value.attached : [];
-};
+export const attachedContainers = (context: CheckContext, id: HostAddress): readonly Container[] =>
+  containersOn(context, id)?.attached ?? [];
 
 /**
  * Summarises the containers on the weave network of these hosts. A host may list only some, so `total` can exceed the
@@ -64,19 +63,16 @@ export const containerCheck = (
   isAffected: (context: CheckContext, id: HostAddress) => boolean,
   risks: readonly ContainerRisk[],
 ): Check =>
-  withReads(
-    readsOn(ids, 'attached'),
-    check('containers', title, (context): CheckIssue => {
-      const hosts = ids.filter((id) => isAffected(context, id));
-      const issue = mergeIssues([
-        ...risks.map((risk) => risk(context, hosts)).map((text) => text && warn(text)),
-        ...hosts.map((id) => warnIfContainersUnknown(context, id)),
-      ]);
-      if (issue?.level !== 'warn') return issue;
-      // The text varies as containers come and go.
-      return { ...issue, varies: true, key: 'containers' };
-    }),
-  );
+  checkOn(readsOn(ids, 'attached'), 'containers', title, (context): CheckIssue => {
+    const hosts = ids.filter((id) => isAffected(context, id));
+    const issue = mergeIssues([
+      ...risks.map((risk) => risk(context, hosts)).map((text) => text && warn(text)),
+      ...hosts.map((id) => warnIfContainersUnknown(context, id)),
+    ]);
+    if (issue?.level !== 'warn') return issue;
+    // The text varies as containers come and go.
+    return { ...issue, varies: true, key: 'containers' };
+  });
 
 /** Says "3 containers on h1 will lose the weave network: a b c". Null if these hosts have none. */
 function describeLoss(context: CheckContext, hosts: readonly HostAddress[]): Message | null {
@@ -101,7 +97,7 @@ function describeUnstartable(context: CheckContext, hosts: readonly HostAddress[
 /** A stopped container loses no network, but one of the proxy loses its entry point like a running one. */
 const lossOfStopped: ContainerRisk = (context, hosts) => {
   const broken = hosts.flatMap((host) => {
-    const listing = knownValue(lookUpHost(context, host).facts?.containers);
+    const listing = containersOn(context, host);
     return (listing?.stoppedProxyIds ?? [])
       .filter((id) => !survivesReset(listing, id))
       .map((id) => ({ host, name: listing?.unattached?.find((one) => one.id === id)?.name ?? id }));

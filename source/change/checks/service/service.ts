@@ -24,6 +24,7 @@ import {
 } from '../check.ts';
 import { checkHostFacts, isWeaveStopped, lookUpHost, withoutLeftOutHosts } from '../host-lookup.ts';
 import { block, type CheckIssue, inconclusive, unchecked, warn, withCommands } from '../result.ts';
+import { applicationsOn } from '../running.ts';
 import { dockerOutageIssue } from './docker.ts';
 
 // Checks around a stop, start or reboot. Weave runs in a Docker container that a systemd unit launches, and either can
@@ -135,10 +136,8 @@ export const weaveStopped = (id: HostAddress): Check => {
   const title = msg`Weave is stopped on ${hostRef(id)}`;
   return unitAndContainerCheck(id, 'stopped', title, ({ active, container }, context) => {
     if (isWeaveStopped(context, id)) return null;
-    const applications = lookUpHost(context, id).facts?.applications;
-    const starters = applications?.known
-      ? findStarters(applications.value, 'pause').map(({ name }) => name)
-      : [];
+    const applications = applicationsOn(context, id);
+    const starters = applications ? findStarters(applications, 'pause').map(({ name }) => name) : [];
     const because = msg`Weave on ${hostRef(id)} is not stopped: the unit is ${active}, the container ${container}.`;
     if (starters.length === 0) return because;
     return msg`${because} It is started by ${listNames(starters)}. Stop that first, and start it again after the change.`;

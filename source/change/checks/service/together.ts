@@ -40,8 +40,8 @@ function issueIfLeftOutAndBack(context: CheckContext, id: HostAddress, consequen
  * left out.
  */
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
-  mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
-    return mergeIssues([
+  mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) =>
+    mergeIssues([
       issueForUnmatchedPeers(context, consequence),
       ...ids.map((id) => issueIfLeftOutAndBack(context, id, consequence)),
       ...withoutLeftOutHosts(context, ids).map((id) => {
@@ -56,8 +56,8 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
         const move = describeMove(context, id);
         return mergeIssues((move ? [move] : reasons).map((because) => missingHosts([id], block(because))));
       }),
-    ]);
-  });
+    ]),
+  );
 
 /**
  * Returns the check, changed so that it is silent while a host can't be reached. `noPeerIsAway` blocks then,
