@@ -1,4 +1,5 @@
 import { formatIpv4, ipv4Range, isSameRange, rangesOverlap, withoutPrefix } from '../host/address.ts';
+import { knownValue } from '../host/facts/known.ts';
 import { type AddressHolder, addressHolders } from './address-holders.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { type ExposedAddress, listExposed } from './containers/exposed.ts';
@@ -31,8 +32,7 @@ const isWider = (cidr: string, than: string): boolean =>
 
 const containersOfHost = ({ peers }: Peers, { host }: ExposedAddress) => {
   const peer = peers.find(({ id }) => id === host);
-  const listed = peer && currentContainers(peer.host);
-  return listed?.known ? listed.value : undefined;
+  return peer && knownValue(currentContainers(peer.host));
 };
 
 /** Returns how an exposed address is too narrow; null if it isn't, or if its host exposes the whole subnet, too. */

@@ -64,8 +64,6 @@ export type HookFacts = {
   readonly drain: { readonly change: string; readonly stoppedAt: number | null } | null;
 };
 
-export const NO_HOOKS: HookFacts = { hooks: [], nearMisses: [], debt: null, drain: null };
-
 const MAX_LAST_LINES = 5;
 const OUTPUT_FILE = /^\/[\w./@+-]+\.log$/;
 

@@ -85,8 +85,8 @@ export type Host = {
 /** Creates a `Host`, taking `unit` and `container` from its facts. */
 export const createHost = (given: Omit<Host, 'unit' | 'container'>): Host => ({
   ...given,
-  unit: given.facts?.unit.known ? given.facts.unit.value : null,
-  container: given.facts?.container.known ? given.facts.container.value : null,
+  unit: knownValue(given.facts?.unit) ?? null,
+  container: knownValue(given.facts?.container) ?? null,
 });
 
 /** Returns the report of the latest poll; null if that poll gave none. */

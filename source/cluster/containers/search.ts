@@ -80,10 +80,7 @@ export const findExposed = (view: Pick<ClusterView, 'peers'>, query: string): re
  * Returns a DNS name without the domain of weaveDNS, which leaves the name that its container probably has in Docker.
  */
 export const withoutWeaveDomain = ({ peers }: Pick<ClusterView, 'peers'>, name: string): string => {
-  const reportedDomains = peers.map(({ host }) => {
-    const listed = currentContainers(host);
-    return listed.known ? listed.value.dns?.domain : undefined;
-  });
+  const reportedDomains = peers.map(({ host }) => knownValue(currentContainers(host))?.dns?.domain);
   const domain = reportedDomains.find(Boolean) ?? 'weave.local';
   const word = normalizeQuery(name);
   const suffix = `.${domain}`;

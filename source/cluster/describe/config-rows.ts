@@ -15,6 +15,7 @@ import { activePeerListRule, peerListRule } from '../rules/peer-list-rules.ts';
 import {
   createRuleContext,
   failedResults,
+  hostsInState,
   okResult,
   problemResult,
   type Rule,
@@ -22,6 +23,7 @@ import {
   selectHosts,
   unknownResult,
 } from '../rules/rule.ts';
+import { bridgeMtu } from '../traffic/path-faults.ts';
 import { renderForView } from './names.ts';
 import { hostDisplayName } from './peer-status.ts';
 
@@ -94,10 +96,7 @@ const rangeOf: ValueOf = ({ report }) => {
   return `${range}, default subnet ${defaultSubnet}`;
 };
 
-const mtuOf: ValueOf = ({ facts }) => {
-  const bridge = facts?.bridge;
-  return bridge?.known && bridge.value.state !== 'missing' ? `${bridge.value.mtu}` : null;
-};
+const mtuOf: ValueOf = ({ facts }) => facts && bridgeMtu(facts)?.toString();
 
 const dockerOf: ValueOf = ({ facts }) => {
   const docker = knownValue(facts?.docker);
@@ -182,7 +181,7 @@ export const configRows = memoize((view: ClusterView): readonly ConfigRow[] => {
         peers: same.map(({ host }) => host),
         text: textOf(same[0]),
       })),
-      unknown: results.flatMap(({ host, state }) => (state === 'unknown' ? host : [])),
+      unknown: hostsInState(results, 'unknown'),
     };
   });
 });

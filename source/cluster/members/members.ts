@@ -44,7 +44,7 @@ const membersByLists = (
   removed: readonly RemovedPeer[],
 ): ReadonlySet<HostAddress> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
-  const candidates = withoutRemoved(hosts, removed);
+  const candidates = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
   // A peer that doesn't run may have missed a removal, so its list can't make the removed host a member again.
   const isRemoved = (entry: string) => removed.some(({ address }) => address === hostOf(entry));
   const lists = collectLists(hosts, candidates).map((one) =>
@@ -62,14 +62,11 @@ const membersByLists = (
   if (isMajority(lists.length, hosts.length)) return named;
   // At most half of the hosts gave a list. Trust the lists only if they come from a majority of the possible members.
   // Otherwise a short list on the only host that answers would make that host the majority.
-  const possibleMembers = withUnreadLinkedHosts(hosts, hostOf, namedOrRunning);
+  const possibleMembers = new Set([...namedOrRunning, ...unreadLinkedHosts(hosts, hostOf, namedOrRunning)]);
   return isMajority(lists.length, possibleMembers.size) ? named : possibleMembers;
 };
 
 const isMajority = (count: number, total: number): boolean => count >= majorityOf(total);
-
-const withoutRemoved = (hosts: readonly HostState[], removed: readonly RemovedPeer[]): readonly HostState[] =>
-  hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
 
 /** Whether some hosts may have joined by peer discovery: the lists name too few hosts, and are not uniform. */
 const mayRelyOnDiscovery = (
@@ -77,12 +74,6 @@ const mayRelyOnDiscovery = (
   hostOf: EntryResolver,
   named: ReadonlySet<HostAddress>,
 ): boolean => named.size < candidates.length && !haveUniformLists(candidates, hostOf);
-
-const withUnreadLinkedHosts = (
-  hosts: readonly HostState[],
-  hostOf: EntryResolver,
-  members: ReadonlySet<HostAddress>,
-): ReadonlySet<HostAddress> => new Set([...members, ...unreadLinkedHosts(hosts, hostOf, members)]);
 
 /**
  * Corrects `members` for the hosts that a running change adds or removes. The lists are unreliable for these hosts,

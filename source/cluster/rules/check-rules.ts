@@ -22,10 +22,6 @@ import { createRuleContext, type Rule } from './rule.ts';
 /** Rules that judge each host by itself, not by the majority. */
 const PER_HOST_RULES: readonly Rule[] = [startAtBootRule, passwordInUseRule];
 
-/** Whether a rule applies now. Weave need not start at boot while the cluster is still to be created (`isFresh`). */
-const isApplicable = (rule: Rule, hosts: ClassifiedHosts): boolean =>
-  rule === startAtBootRule ? !isFresh(hosts.ours) : true;
-
 /**
  * Checks that the members of the cluster are set up consistently, for example with the same IP range and password.
  * The results of the `previous` view are reused if neither the hosts' answers nor the running change differ.
@@ -61,7 +57,8 @@ export function checkRules(
     // Most rules take the majority to be right. Peers that have not joined yet must not outvote those that have.
     return PER_HOST_RULES.includes(rule) ? results : overruleNewcomers(results, newcomers);
   };
-  const rules = consistencyRules.filter((rule) => isApplicable(rule, hosts));
+  // Weave need not start at boot while the cluster is still to be created.
+  const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(hosts.ours));
   return {
     results: new Map(rules.map((rule) => [rule.id, resultsOf(rule)])),
     missingInConfig: reusableView?.missingInConfig ?? findUnconfiguredPeers(context, memberIds),

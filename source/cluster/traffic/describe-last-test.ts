@@ -6,10 +6,7 @@ import { changedSinceTest } from './path-faults.ts';
 import { type TrafficTest, trafficVerdict } from './traffic-test.ts';
 
 /** Returns the time since a test ended. `now` is wall-clock time. */
-export const testAge = (test: TrafficTest, now: number): number => {
-  const startedAt = test.wall;
-  return now - startedAt - test.tookMs;
-};
+export const testAge = (test: TrafficTest, now: number): number => now - test.wall - test.tookMs;
 
 /** Returns the peers that passed the last test, and whose weave doesn't answer now. */
 const silentSinceTest = ({ peers, traffic }: Pick<ClusterView, 'peers' | 'traffic'>) =>

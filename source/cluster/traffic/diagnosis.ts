@@ -2,9 +2,9 @@ import { namesWithVerb } from '../../base/text/formatting.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { iptablesBackend, isVersion } from '../../host/release.ts';
-import type { ClusterView } from '../cluster-view.ts';
 import { type Drop, describeDrops, predictedDrop } from './drop.ts';
 import type { Flow } from './exceptions.ts';
+import type { Tested } from './path-faults.ts';
 import { blockingVerdict, type TrafficPath, testOfRules } from './path-faults.ts';
 import { repairFor } from './repair.ts';
 import { routersOf } from './weave-network.ts';
@@ -12,9 +12,6 @@ import { routersOf } from './weave-network.ts';
 // Explains why containers on a host can't talk, and what to do. Their packets cross the bridge "weave", the host's
 // firewall, and the link vethwe-bridge to weave's router. A `TrafficPath` is what a host shows of these, and a `Drop`
 // is a firewall rule or chain policy that stops packets.
-
-/** The peers, and the last traffic test. */
-type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
 /**
  * The cause of a fault and its cure.

@@ -1,6 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { type HostFacts, isContainerRunning, trafficPathOf } from '../../host/host-facts.ts';
 import { currentReading, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -18,7 +19,7 @@ export type TrafficPath = BridgeFacts & { readonly id: HostAddress; readonly fac
 
 type Peers = Pick<ClusterView, 'peers'>;
 /** The peers, and the last traffic test. */
-type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
+export type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
 /** Returns the facts of a host if they were read since its weave last started or stopped; otherwise null. */
 export const currentFacts = (host: HostState): HostFacts | null => {
@@ -58,7 +59,7 @@ const NEARLY_FULL = 0.9;
 
 /** Returns the names of a host's running containers whose link to the bridge is gone, down or unplugged. */
 export const cutOffContainers = ({ containers }: HostFacts): readonly string[] => {
-  const { attached = [], detached = [] } = containers?.known ? containers.value : {};
+  const { attached = [], detached = [] } = knownValue(containers) ?? {};
   return [...attached.filter(({ brokenLink }) => brokenLink), ...detached].map(({ name }) => name);
 };
 

@@ -4,10 +4,9 @@ import { needsNoAnswer } from '../../../source/change/checks/result.ts';
 import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { resetPeer } from '../../../source/change/procedures/reset.ts';
-import { NO_HOOKS } from '../../../source/host/hooks.ts';
 import { FAILED, STOPPED, stampAt, state, unit } from '../../support/cluster/applications.ts';
 import { container } from '../../support/cluster/containers.ts';
-import { known } from '../../support/cluster/host-facts.ts';
+import { known, NO_HOOKS } from '../../support/cluster/host-facts.ts';
 import { stepOf } from '../../support/cluster/world.ts';
 
 import {

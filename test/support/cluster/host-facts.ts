@@ -2,6 +2,7 @@ import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
 import type { ContainerFacts } from '../../../source/host/facts/docker.ts';
 import { UNASKED, UNREPORTED } from '../../../source/host/facts/known.ts';
 import type { FactValue } from '../../../source/host/facts/table.ts';
+import type { HookFacts } from '../../../source/host/hooks.ts';
 import type { HostFacts, StartDetails, UnitFacts } from '../../../source/host/host-facts.ts';
 import { exampleFacts } from './example-facts.ts';
 
@@ -177,3 +178,5 @@ export const bareHost = {
   container: known(containerFacts({ status: 'absent' })),
   unit: known(unitFacts({ load: 'not-found', active: 'inactive', enabled: '' })),
 };
+
+export const NO_HOOKS: HookFacts = { hooks: [], nearMisses: [], debt: null, drain: null };
