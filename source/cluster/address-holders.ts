@@ -22,7 +22,6 @@ export type AddressHolder = {
   readonly ip: string;
 };
 
-/** Returns who has which address on one host. */
 export const holdersOnHost = memoize(
   ({ attached, bridgeAddresses = [] }: HostContainers, host: HostAddress): readonly AddressHolder[] => {
     const heldBy = (container: Container | null) => (cidr: string) => ({
@@ -79,7 +78,6 @@ export const mayShareAddress = (view: Peers, id: HostAddress): boolean =>
       holders.some(({ host }) => host === id) && holders.some(({ container }) => container?.isNew),
   );
 
-/** Returns who has this address now. */
 export const holdersOf = (view: Peers, ip: string): readonly AddressHolder[] =>
   addressHolders(view).get(ip) ?? [];
 

@@ -30,7 +30,6 @@ function whyNotRead({ kind, text, sharedText = text, waitsFor, waitsForSudo }: C
   return { cause: 'failed', because: `the reading failed: ${sharedText}` };
 }
 
-/** Returns the gaps in what was read of a peer. */
 export function readingGaps({ host, state }: Pick<PeerView, 'host' | 'state'>): readonly HostGap[] {
   const reading = currentReading(host);
   if (reading === null) return [{ subject: 'host', ...PENDING }];

@@ -78,7 +78,6 @@ export type DockerFaults = {
   readonly routerWithoutData?: string;
 };
 
-/** The containers of one host. */
 export type HostContainers = {
   readonly attached: readonly Container[];
   /** How many more are attached than the host has listed. */

@@ -17,7 +17,6 @@ export const HISTORY_END = 'weave-console-history 1 end';
 
 /** The parts of a host's history. Each is read by itself, since they change at different times. */
 export const historyParts = ['past', 'unit', 'changes'] as const;
-/** The name of a part of a host's history. */
 export type HistoryPart = (typeof historyParts)[number];
 
 /** The moment at which weave could no longer reach another peer by any route, or was connected to it again. */

@@ -10,7 +10,6 @@ import type { ProbeFields } from './probe-fields.ts';
 /** An open port, as in `22/tcp`, and its IPv4 address if it has one. 0.0.0.0 stands for all, and `::` may. */
 type Socket = { readonly port: string; readonly address: string | null };
 
-/** The ports and links that a host uses. */
 export type InUse = {
   readonly sockets: readonly Socket[];
   /** The links with an address that may be a bridge of Docker. */

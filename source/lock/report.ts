@@ -35,7 +35,6 @@ export type LockReport = {
 
 const voterProblem = ({ problem }: Voter): string => problem ?? 'its lock does not answer';
 
-/** Returns the peers on which we hold the lock now. */
 export const heldPeers = (state: LockState, now: Millis): readonly HostAddress[] =>
   filterVoters(state, (voter) => isVoterHeld(voter, state.options.timing, now));
 
@@ -89,7 +88,6 @@ export const heartbeatAnswers = (
   };
 };
 
-/** Summarises the state of the lock at this moment. */
 export const buildLockReport = (state: LockState, now: Millis): LockReport => {
   const { phase, record } = state;
   const need = 'need' in phase ? phase.need : 0;

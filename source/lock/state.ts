@@ -9,7 +9,6 @@ import type { DecisionOptions, LockDecision, PeerLocks } from './votes.ts';
 // takes and holds the lock, and its elementary updates. Each lease has its own channel to a script on the peer, which
 // answers the numbered heartbeats (`beat`) and writes the record.
 
-/** The timeouts and intervals of the lock. */
 export type LockTiming = {
   /** A peer frees the lease after this long without a heartbeat. It must be a multiple of 1,000 ms. */
   readonly leaseTimeout: Millis;
@@ -179,7 +178,6 @@ export type LockEffect =
     }
   | { readonly kind: 'remove'; readonly peer: HostAddress };
 
-/** The next state of the lock, and the effects to run. */
 export type LockUpdate = readonly [state: LockState, effects: readonly LockEffect[]];
 
 /** Updates one voter. Unknown peers are ignored. */

@@ -98,7 +98,6 @@ function connectionRows(affected: Affected): readonly Row[] {
   ];
 }
 
-/** Returns the rows of a plan about who is affected. */
 export function affectedRows(affected: Affected): readonly Row[] {
   const names = affected.soleNames.map(({ name, isInUse }) => (isInUse ? `${name} (in use)` : name));
   const inUse = affected.soleNames.filter(({ isInUse }) => isInUse).length;
@@ -149,7 +148,6 @@ export function summarizeAffected(affected: Affected, whereAll: string): readonl
 const listPorts = (use: Use): string =>
   [...new Set(use.map(({ port, protocol }) => `${port}/${protocol}`))].slice(0, MAX_NAMED * 2).join(' ');
 
-/** Lists all who are affected. */
 export function listAffected(affected: Affected): readonly Message[] {
   const names = affected.soleNames.map(({ name }) => name);
   const lines = [

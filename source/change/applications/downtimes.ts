@@ -145,7 +145,6 @@ function withVerdict(all: readonly Downtime[], one: Comparison, scene: Scene): r
 /** Two readings may disagree by so much about a host's clock. */
 const CLOCK_TOLERANCE = 3_000;
 
-/** Returns, as saved state, the downtimes of a host as it is now. */
 export function saveDowntimes(context: CheckContext, id: HostAddress, baseline: Baseline): SavedState {
   const { joinedAt = 0, retriedAt = 0, lastAnswerAt = 0 } = downtimeState.read(context.saved, id);
   const weaveStartedAt = startTime(context, id);

@@ -195,7 +195,6 @@ const nothingStartsWeave = (
       ]),
   );
 
-/** Returns the checks about applications for the pre-check. */
 export function applicationChecks(change: ChangeScope): readonly Check[] {
   const { turns, hosts } = change;
   const [restarted, leaving] = [restartedHosts(turns), leavingHosts(turns)];

@@ -202,7 +202,6 @@ export const amendResults = (
   },
 });
 
-/** Returns the check with its warnings turned into blocks. */
 export const warningsBlock = (original: Check): Check =>
   amendResults('warn', original, (warning) => {
     const blocks = partsOfResult(warning).map(({ because, causes }) => ({ ...block(because), causes }));

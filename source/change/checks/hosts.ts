@@ -125,7 +125,6 @@ export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[]
   onlyInPlan(hasRootAndTools(hosts)),
 ];
 
-/** Checks that Docker answers on every host. */
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'docker', msg`${titleSubject(hosts)} runs docker`, (context, id) =>
     checkHostFacts(context, id, (facts) => {

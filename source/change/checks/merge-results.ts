@@ -43,7 +43,6 @@ export const unsaidGaps = (result: CheckResult): CheckGaps =>
 export const withGaps = ({ gaps: _, ...result }: CheckResult, gaps: CheckGaps): CheckResult =>
   gaps.length === 0 ? result : { ...result, gaps };
 
-/** Says what these results left unchecked. */
 export const describeUncheckedResults = (results: readonly CheckResult[]): readonly Message[] =>
   describeCheckGaps(results.flatMap(unsaidGaps));
 

@@ -38,7 +38,6 @@ export const peerCheck = (ifSilent: typeof block) =>
 /** Returns the nickname of a peer, or else its peer name. */
 export const peerLabel = ({ name, nickname }: PeerRef): string => nickname || name;
 
-/** Returns the weave reports of those hosts that answer now. */
 export const answeringPeerReports = (
   context: CheckContext,
   ids: readonly HostAddress[],

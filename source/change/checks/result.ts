@@ -20,7 +20,6 @@ import type { HostAddress } from '../../host/inventory.ts';
  */
 export type CheckLevel = 'pass' | 'unchecked' | 'warn' | 'block' | 'unknown';
 
-/** An application that a step waits for. */
 export type AwaitedApplication = {
   readonly host: HostAddress;
   readonly name: string;

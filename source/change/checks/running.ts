@@ -13,7 +13,6 @@ import { lookUpHost } from './host-lookup.ts';
 export const applicationsOn = (context: CheckContext, id: HostAddress): ApplicationFacts | undefined =>
   knownValue(lookUpHost(context, id).facts?.applications);
 
-/** Returns a unit of a host, if it was read. */
 export function unitOn(context: CheckContext, id: HostAddress, name: string | null): RelatedUnit | undefined {
   const graph = applicationsOn(context, id)?.graph;
   return graph?.known && name !== null ? graph.value.units.get(name) : undefined;

@@ -121,7 +121,6 @@ const stepEffectLines = (run: Run, step: Step, place: Place, among?: number): re
 export const hasKnownEffect = (run: Run, step: Step): boolean =>
   stepEffectLines(run, step, 'question').length > 0;
 
-/** Groups the steps that have the same effect on the same file. */
 const groupByEffect = (run: Run, steps: readonly Step[], place: Place): readonly Group<Step>[] =>
   groupsBy(steps, (step) => JSON.stringify([shownPath(run, step) ?? '', stepEffectLines(run, step, place)]));
 

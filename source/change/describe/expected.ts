@@ -20,7 +20,6 @@ const passingOutages = (run: Run, context: CheckContext): readonly Message[] =>
       return describeLoss(context, hosts, time) ?? `Weave is down ${time}. No container uses it.`;
     });
 
-/** Returns the lines of a plan that say what to expect. */
 export function expectedLines(run: Run): readonly Message[] {
   const { context, procedure } = run;
   if (context === null) return [];

@@ -101,7 +101,6 @@ export type ChangeAction =
   | 'copy'
   | 'close';
 
-/** An action that a panel offers, with its descriptions. */
 export type PanelAction<Text = Message> = {
   readonly action: ChangeAction;
   /** The description in the panel. Empty if the key bar is enough. */

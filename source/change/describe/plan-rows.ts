@@ -97,7 +97,6 @@ const SUBJECTS: readonly Subject[] = [
   observers,
 ];
 
-/** Returns the rows of a plan that say what will happen. */
 export function planRows(run: Run): readonly Row[] {
   const { context } = run;
   return context === null ? [] : SUBJECTS.flatMap((rowsOf) => rowsOf(run, context));
@@ -108,5 +107,4 @@ export const LABEL_WIDTH = 12;
 /** Returns the label of a row, padded to the column of its text. */
 export const paddedLabel = ({ label }: Row): string => label.padEnd(LABEL_WIDTH);
 
-/** Says what the rows could not look at. */
 export const describeRowGaps = (run: Run): readonly Message[] => describeGaps(affectedBy(run)?.gaps ?? []);

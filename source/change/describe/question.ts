@@ -89,7 +89,6 @@ const describeOrder = (steps: readonly Step[]): string => {
   return batched.length > 2 ? 'all at once after the first' : 'one after the other';
 };
 
-/** Returns the answers that a question offers. */
 function answerActions(
   run: Run,
   step: Step,

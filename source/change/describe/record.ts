@@ -45,7 +45,6 @@ export const progressFacts = ({
     ['Drained', owing ? `${owing.join(', ')}, until the hook after-start has passed` : ''],
   ]);
 
-/** Returns a summary row for each accepted warning. */
 export const warningFacts = (accepted: readonly string[]): readonly LabeledValue[] =>
   accepted.map((text, index) => [accepted.length === 1 ? 'Warnings' : `Warning ${index + 1}`, text]);
 
@@ -93,7 +92,6 @@ const timeline = ({ steps, turns, opened }: ChangeRecord) => {
 
 type Confirmed = RecordedStep['confirmed'][number];
 
-/** Says who confirmed which question, and when. */
 const describeConfirmation = (
   record: ChangeRecord,
   { at, who, question, typed, only }: Confirmed,

@@ -28,7 +28,6 @@ export function debtorsOf({ context: last, saved, procedure, id }: Run): readonl
   );
 }
 
-/** Says what to do about the debts of these hosts. */
 export function describeDebts(run: Run, hosts = debtorsOf(run)): readonly Message[] {
   const { context, saved, procedure, id } = run;
   if (context === null) return [];

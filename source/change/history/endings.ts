@@ -7,7 +7,6 @@ import { finalClosedEntry, type Log } from './sessions.ts';
 /** What became of a change whose lock is gone, if nothing more is known. */
 export const MOVED_ON = 'finished or unlocked';
 
-/** The text for each way in which a change can end. */
 export const resultTexts = {
   finished: 'done',
   paused: 'paused, not finished',
@@ -34,7 +33,6 @@ export const problemTexts = {
   untested: 'finished, but traffic is not proved',
 } as const;
 
-/** A way in which a change can end. */
 export type Ending = keyof typeof resultTexts;
 
 /** Something that may still be wrong after the last step. */

@@ -79,5 +79,4 @@ export const createLogReader = (log: readonly JournalEntry[]) => {
   };
 };
 
-/** Reads the messages of one log. */
 export type LogReader = ReturnType<typeof createLogReader>;

@@ -77,7 +77,6 @@ function undoKind(text: string): Undo['kind'] {
   return 'manual';
 }
 
-/** Reads the undo text of a log. */
 export const readLoggedUndo = (names: LoggedNames, text: string): Undo => ({
   kind: undoKind(text),
   text: readLoggedText(names, text),

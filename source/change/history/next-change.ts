@@ -55,7 +55,6 @@ export function finishingChange(view: ClusterView, change: NextChange, isLost: I
   return { kind, target, newHosts, ...(change.words && { words: change.words }) };
 }
 
-/** Returns the command of a change. */
 export function commandOfChange(change: NextChange): Message {
   const { command, variant, scope, params } = procedures[change.kind];
   // The words of a change of the whole cluster may name its target already.

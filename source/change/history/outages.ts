@@ -39,7 +39,6 @@ function openOutageFields(
   };
 }
 
-/** Returns the outages of a run as they are known now. */
 export function currentOutages(run: Run): readonly LoggedOutage[] {
   const context = run.context && withLatestState(run, run.context);
   return settledOutages(run, context).flatMap(({ open, since, ...outage }) => {

@@ -98,7 +98,6 @@ export type ChangeRecord = {
   readonly managed?: { readonly advice: string; readonly lines: readonly string[] };
 };
 
-/** Returns the title of a change whose log has none. */
 function defaultTitle({ procedure, target, newHosts }: ChangeRecord['opened'], { host }: LogReader): string {
   if (!isChangeKind(procedure)) return upperFirst(procedure);
   return upperFirst(describeChangeKind(procedure, target && host(target), newHosts?.map(host)));

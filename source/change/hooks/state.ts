@@ -84,7 +84,6 @@ export const occasionOf = (turn: Turn, { kind, id }: ChangeScope): Occasion => (
   turn: turnHosts(turn),
 });
 
-/** Returns the hosts of a turn on which a hook is to run. */
 export const hostsWithHook = (name: HookName, turn: Turn, { saved }: ChangeScope): readonly HostAddress[] =>
   activeHosts(saved, name).filter((id) => turnHosts(turn).includes(id));
 

@@ -60,7 +60,6 @@ const skippedIfAway = (id: HostAddress) => {
   };
 };
 
-/** Returns the fields that the steps on an adopted host share. */
 const adoptStepFields = (
   name: string,
   { host }: AdoptedHost,

@@ -238,7 +238,6 @@ const withAdviceIfLeftOut = (given: Step): Step =>
         ifLeftOut: msg`${hostRef(given.on)} is no peer yet. When it is back: ${consoleCommand('add', hostRef(given.on))}`,
       };
 
-/** Returns the step that enables and starts weave on a host of the new cluster. */
 const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => {
   const id = host.address;
   const start = startWeaveFields(host, () => unitFirstStart(host));

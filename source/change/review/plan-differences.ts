@@ -61,7 +61,6 @@ const compareFile = (
   return lines.length === 0 ? [] : [{ what: `${name} has its lines in another order`, on, lines }];
 };
 
-/** Pairs the items of two lists by their keys. */
 const pairByKey = <T>(before: readonly T[], now: readonly T[], keyOf: (item: T) => string) => {
   const plannedByKey = Map.groupBy(before, keyOf);
   const currentByKey = Map.groupBy(now, keyOf);

@@ -12,7 +12,6 @@ export const exposedAddresses = (host: HostState): readonly string[] => {
   return (containers.value.bridgeAddresses ?? containers.value.exposed ?? []).map(withoutPrefix);
 };
 
-/** Returns the peer that has exposed itself at this address. */
 export const findExposingHost = (
   { peers }: Pick<ClusterView, 'peers'>,
   address: string,

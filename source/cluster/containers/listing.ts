@@ -84,7 +84,6 @@ export const foldNames = (names: readonly string[], separator = ','): string => 
   return names.slice(0, MAX_NAMES_IN_ROW).join(separator) + (rest > 0 ? ` and ${rest} more` : '');
 };
 
-/** Returns the texts of a container's row in a table. */
 export const describeContainerRow = (container: ListedContainer) => ({
   name: container.name,
   addresses: container.addresses.join(',') || '-',

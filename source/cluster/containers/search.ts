@@ -112,7 +112,6 @@ export const findOffNetwork = (view: Pick<ClusterView, 'peers'>, query: string) 
 /** A container, and the peer on which it runs. */
 export type ContainerMatch = { readonly host: HostAddress; readonly container: ListedContainer };
 
-/** The result of a search for containers. */
 export type ContainerSearch = {
   readonly query: string;
   /** The query without its prefix length, if it is an IPv4 address. */

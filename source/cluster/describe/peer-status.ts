@@ -287,7 +287,6 @@ export type PeerRow = {
   readonly files: StyledText;
 };
 
-/** Returns the texts of a peer's row in the table of peers. */
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
   const listed = hostPart(listEntryFor(view, id));

@@ -23,7 +23,6 @@ const entryAt = ({ rings, rangeSize }: AddressSpace, address: number): RingEntry
 /** The number of addresses that weave never hands out: the network address and the broadcast address. */
 const RESERVED = 2;
 
-/** Returns the owners of the reserved addresses. */
 const reservedOwners = memoize((space: AddressSpace) => {
   const firstAndLast = ipv4Range(space.range ?? '') ?? [];
   return firstAndLast.map((address) => entryAt(space, address)?.owner);

@@ -2,7 +2,6 @@ import { majorityOf } from '../../base/majority.ts';
 import { hasDataVolume } from '../../host/host-facts.ts';
 import { currentHost, type HostState } from '../../host/host-state.ts';
 
-/** Whether weave ever ran on this host. */
 export const everRan = (host: HostState): boolean => {
   const { container } = currentHost(host);
   return (

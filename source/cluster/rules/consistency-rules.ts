@@ -207,7 +207,6 @@ export const startAtBootRule: Rule = {
     }),
 };
 
-/** The rule that all peers run the same version of weave. */
 export const versionRule: Rule = majorityRule({
   id: 'version',
   subject: 'Weave version',
@@ -272,7 +271,6 @@ export const clockSpread = (hosts: readonly Host[]): Millis => {
   return skews.length === 0 ? 0 : Math.max(...skews) - Math.min(...skews);
 };
 
-/** All rules that compare the peers. */
 export const consistencyRules: readonly Rule[] = [
   peerListRule,
   passwordRule,

@@ -14,7 +14,6 @@ import {
   unlessFileMissing,
 } from './rule.ts';
 
-/** The variable that holds weave's password. */
 export const PASSWORD = 'WEAVE_PASSWORD';
 
 /** The value by which `passwordRule` compares a host without a password. */

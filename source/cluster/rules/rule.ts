@@ -54,9 +54,7 @@ export type Rule = {
   readonly check: (cluster: RuleContext, hosts: readonly HostAddress[]) => readonly RuleResult[];
 };
 
-/** Creates the result for a host on which a rule holds. */
 export const okResult = (host: HostAddress): RuleResult => ({ host, state: 'ok', reason: '' });
-/** Creates the result for a host on which a rule fails. */
 export const problemResult = (host: HostAddress, reason: Message): RuleResult => ({
   host,
   state: 'problem',
@@ -65,11 +63,9 @@ export const problemResult = (host: HostAddress, reason: Message): RuleResult =>
 /** Creates the result for a host whose data is missing. */
 export const unknownResult = (host: HostAddress): RuleResult => ({ host, state: 'unknown', reason: '' });
 
-/** Returns the results that are problems. */
 export const failedResults = (results: readonly RuleResult[]): readonly RuleResult[] =>
   results.filter(({ state }) => state === 'problem');
 
-/** Returns the hosts that have a result with this state. */
 export const hostsInState = (results: readonly RuleResult[] | undefined, state: RuleResult['state']) =>
   (results ?? []).filter((result) => result.state === state).map(({ host }) => host);
 

@@ -30,7 +30,6 @@ export type FailureGroup = {
 /** An undirected edge in the graph of tested hosts: two hosts, and the worse result of their two directions. */
 type Edge = { readonly ends: readonly [HostAddress, HostAddress]; readonly result: TestedPair['result'] };
 
-/** A host, and the edges that touch it. */
 type HostEdges = { readonly id: HostAddress; readonly edges: readonly Edge[] };
 
 /** Returns the worst result of these directions. It relies on `pairResults` being ordered worst first. */
@@ -47,7 +46,6 @@ const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] => {
   });
 };
 
-/** Lists each edge under both of its hosts. */
 const edgesByHost = (edges: readonly Edge[]): HostEdges[] => {
   const rows = edges.flatMap((edge) => edge.ends.map((id) => ({ id, edge })));
   return groupsBy(rows, ({ id }) => id).map((hostRows) => ({

@@ -114,7 +114,6 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
   },
 };
 
-/** Returns the hosts that have this fault. */
 export const hostsWithFault = (view: Tested, fault: PathFault): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => hasFault[fault](path, view));
 

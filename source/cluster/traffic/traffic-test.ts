@@ -116,7 +116,6 @@ export const failedHosts = (test: TrafficTest | undefined): readonly HostAddress
   return [...new Set([...alone, ...inPairs, ...failedBefore])];
 };
 
-/** The overall result of a traffic test. */
 export type TrafficVerdict = 'ok' | 'failed' | 'unknown';
 
 /**

@@ -44,5 +44,4 @@ export const readAccount = (fields: ProbeFields): Account => ({
   }),
 });
 
-/** Whether the host was read with the rights of root. */
 export const isReadAsRoot = ({ root, sudo }: Account): boolean => root || sudo === true;

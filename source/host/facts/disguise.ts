@@ -19,7 +19,6 @@ export type Disguise = (text: string, pseudonyms: Pseudonyms) => string | null;
 /** The disguise of each field. */
 export type Disguises = Readonly<Record<string, Disguise>>;
 
-/** The disguise of a single word. */
 export type WordDisguise = (word: string, pseudonyms: Pseudonyms) => string;
 
 export const keep: WordDisguise = (text) => text;

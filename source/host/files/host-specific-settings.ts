@@ -7,7 +7,6 @@ import { hostPart, isLoopback } from '../address.ts';
 /** A variable or a launch option with its value. The name of an option has `--` in front. */
 export type Setting = { readonly name: string; readonly value: string };
 
-/** A test of whether a setting is host-specific. */
 export type HostSpecificTest = (setting: Setting) => boolean;
 
 const IDENTITY_SETTING = /^(?:WEAVE_(?:PUBLIC|EXPOSE)_IP|--(?:name|nickname|host|advertise-address))$/;
@@ -16,7 +15,6 @@ const LISTEN_SETTING =
 const ANY_ADDRESS: readonly string[] = ['0.0.0.0', '::'];
 const DOCKER_BRIDGE = /^172\.\d+\.0\.1$/;
 
-/** Whether the setting with this name is an address on which weave listens. */
 export const isListenAddressSetting = (name: string): boolean => LISTEN_SETTING.test(name);
 
 /** Whether a setting makes weave listen on an address that only this host has. */
@@ -33,7 +31,6 @@ export const isHostSpecific = (setting: Setting): boolean =>
     ? !ANY_ADDRESS.includes(setting.value)
     : isHostSpecificListener(setting);
 
-/** Converts a launch option to a setting. */
 export const asSetting = ({ option, value }: LaunchArgument): Setting => ({ name: `--${option}`, value });
 
 /** Returns the launch options in the value of a variable such as PEERS as written, without the host-specific ones. */

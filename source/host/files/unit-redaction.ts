@@ -95,7 +95,6 @@ const redactShellScript = (script: Word, passed: PassedVariables): ShownWords =>
 const redactExposeArguments = (args: readonly Word[]): ShownWords =>
   keepWhileHarmless(args, (text, at) => isExposed(text) || (args[at - 1]?.text === '-h' && isPeer(text)));
 
-/** Redacts the arguments of one program. */
 const redactProgramArguments = (
   program: string,
   args: readonly Word[],

@@ -46,7 +46,6 @@ export const ofNames = (names: readonly AddedName[] = []): Additions => ({ names
 /** Whether a DNS name points to the container that it is registered for, and so follows it to a new address. */
 export const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner === holder;
 
-/** Returns the number of names and addresses. */
 export const countAdditions = ({ names, exposed, unmasqueraded = [] }: Additions): number =>
   names.length + exposed.length + unmasqueraded.length;
 

@@ -36,7 +36,6 @@ export const addedNames = ({ names }: Additions): readonly string[] =>
 export const removedNames = ({ names }: Additions): readonly string[] =>
   names.flatMap(({ name, isRemoved }) => (isRemoved ? name : []));
 
-/** Lists additions for use in a sentence. */
 export const listAdditions = (additions: Additions): string =>
   [
     listSome([...additions.exposed, ...addedNames(additions)], 12),

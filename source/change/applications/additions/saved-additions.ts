@@ -136,7 +136,6 @@ export const keptOnHost = (context: CheckContext, id: HostAddress): Additions | 
   return facts?.keptAdditions.known ? parseKept(facts.keptAdditions.value) : null;
 };
 
-/** Returns the additions of a host that the state of a change has. */
 export const additionsInState = (saved: SavedState, id: HostAddress): Additions => {
   const fields = additionsState.read(saved, id);
   return parseAdditions((kind) => fields[kind] ?? []);

@@ -147,7 +147,6 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
   });
 };
 
-/** Checks that weave runs on none of the hosts yet. */
 export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
   checkEachHost(ids, 'nothing-runs', 'Weave runs on no host yet', (context, id) => {
     const { report } = lookUpHost(context, id);

@@ -41,7 +41,6 @@ export const warnOfAbsentPeers = (
     }),
   );
 
-/** Checks that weave answers on the host. */
 export const weaveAnswers = (id: HostAddress): Check =>
   check(symptomId('answers', id), msg`Weave on ${hostRef(id)} answers`, (context) =>
     noAnswerIssue(context, id),
@@ -152,7 +151,6 @@ export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAdd
 export const unlessOnlyPeer = (others: readonly HostAddress[], original: Check): Check =>
   passesIf((context) => presentPeers(context, others).length === 0, original);
 
-/** Checks that the host is not the last peer of the cluster. */
 export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('not-last', msg`${hostRef(id)} is not the last peer`, () => {
     if (others.length > 0) return null;

@@ -49,7 +49,6 @@ const checkTombstones = (
     return marks ? judge(marks) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`);
   });
 
-/** Creates a check of the tombstones on one host. */
 const tombstoneCheck = checkFactory(checkTombstones, (on) => [on]);
 
 /** Checks that the host `on` keeps no tombstone for this address. Few hosts ever had one, so a pass isn't shown. */

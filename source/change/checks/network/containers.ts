@@ -46,7 +46,6 @@ export const describeContainers = (context: CheckContext, ids: readonly HostAddr
 export const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
   factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
 
-/** Warns if the containers of a host could not be listed. */
 const warnIfContainersUnknown = (context: CheckContext, id: HostAddress) =>
   checkHostFacts(context, id, ({ containers: listing }) => {
     if (listing?.known !== false) return null;

@@ -211,7 +211,6 @@ export function describeUnproved({ pairs }: TrafficTest): Message {
     : msg`The traffic ${where} is not known, because its test did not finish.`;
 }
 
-/** Creates a check of the step's traffic test. */
 const trafficCheck = (id: string, run: (test: TrafficTest, context: CheckContext) => CheckIssue): Check =>
   check(id, 'Containers can reach other hosts', (context) =>
     context.traffic ? run(context.traffic.test, context) : unreadResult('Traffic was not tested yet.'),

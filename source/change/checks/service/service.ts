@@ -71,7 +71,6 @@ const whyNotLoaded = (id: HostAddress, { load }: UnitFacts): Message | null => {
   return load === 'masked' ? maskedUnitMessage(id) : msg`${hostRef(id)} has no weave unit (${load}).`;
 };
 
-/** Checks that the host has a weave unit that systemd has loaded. */
 export const unitLoaded = (id: HostAddress): Check =>
   predictable(
     unitCheck(id, 'unit-loaded', msg`${hostRef(id)} has a weave unit`, (unit, context) => {
@@ -229,7 +228,6 @@ export const lockHeldOn = (id: HostAddress): Check =>
     return msg`The lock is not held on ${hostRef(id)}: ${endSentence(why)} The console is taking it again.`;
   });
 
-/** Checks that this session holds the maintenance lock on all these hosts. */
 export const lockHeldOnAll = (ids: readonly HostAddress[]): Check =>
   mandatory(
     combineChecks('locked', 'The lock is held on every host', (context) =>

@@ -201,7 +201,6 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
   );
 };
 
-/** Checks that the host's installed weave script is that of the target release. */
 export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check => {
   const title = msg`${hostRef(id)} has the script of ${target.version}`;
   return upgradeObstacleCheck('script-installed', title, [id], (upgradeFacts) => {
@@ -210,7 +209,6 @@ export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): C
   });
 };
 
-/** Checks that the stopped weave container has been removed from the host. */
 export const weaveContainerRemoved = (id: HostAddress): Check =>
   checkOn([id], 'container-gone', msg`The stopped container is gone on ${hostRef(id)}`, (context) => {
     const { container } = lookUpHost(context, id);
@@ -233,7 +231,6 @@ export const targetImagesPresent = (ids: readonly HostAddress[], images: ImageSe
     }),
   );
 
-/** Checks that weave answers on the host with the version of this release. */
 export const runsVersion = (id: HostAddress, { version }: Release): Check =>
   peerCheck(block)(id, symptomId('runs', id), msg`${hostRef(id)} runs weave ${version}`, (report) =>
     report.version === version ? null : msg`${hostRef(id)} runs weave ${report.version}, not ${version}.`,

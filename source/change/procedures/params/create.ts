@@ -160,7 +160,6 @@ const lacksCommonVersion = (view: ClusterView): boolean => {
   return hosts.every(({ lastReport }) => !lastReport) && (versions.has(null) || versions.size > 1);
 };
 
-/** The question of which release of weave to install. */
 const releaseQuestion: Prompt = {
   isNeeded: lacksCommonVersion,
   about: () => [

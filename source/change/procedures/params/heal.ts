@@ -23,7 +23,6 @@ const sidesState = defineState({ keep: textField('keep'), count: numberField('re
 /** Each peer to reset has a key of its own, because a full lock record drops its longest values first. */
 const resetState = defineState({ peer: textField('reset') });
 
-/** Returns the parameters of a heal in their stored form. */
 export const storeSides = ({ keep, reset }: HealParams): StoredParams => ({
   saved: Object.assign(
     sidesState.write({ keep, count: reset.length }),

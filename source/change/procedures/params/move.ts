@@ -35,7 +35,6 @@ const moveState = defineState({
   name: textField('moved-name'),
 });
 
-/** Returns the parameters of a move in their stored form. */
 export const storeMove = (move: MoveParams): StoredParams => ({ saved: moveState.write(move) });
 
 const restoreMove = ({ saved }: StoredParams): MoveParams | undefined => {

@@ -29,7 +29,6 @@ export const warnOfSubstitute = (
 /** A password with fewer characters gets a warning: whoever reaches weave's port can try to guess it. */
 const MIN_SAFE_LENGTH = 12;
 
-/** Warns of a chosen password that is short. */
 export const warnOfShortPassword = ({ secret }: NewPassword): Check =>
   check('password-length', 'The password is not short', () => {
     if (secret && secret.reveal().length < MIN_SAFE_LENGTH)

@@ -34,7 +34,6 @@ const targetState = defineState({
   only: textField('only'),
 });
 
-/** Returns the stored form of an upgrade's target. */
 export const storeUpgradeTarget = (target: UpgradeTarget): StoredParams => {
   const { release, source, from, down, only = null, text } = target;
   const words = [release.version, release.digest, release.owner];
@@ -172,7 +171,6 @@ export const sourceArguments = (word: string): Arguments => {
   return isVersion(word.replace(/^v/, '')) && !isIpAddress ? { download: word } : { from: word };
 };
 
-/** Returns the distinct versions of weave that the peers run. */
 const runningVersions = ({ peers }: ClusterView): readonly string[] => [
   ...new Set(peers.flatMap(({ version }) => version || [])),
 ];
