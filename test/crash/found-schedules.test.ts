@@ -365,6 +365,16 @@ it.each([
     'hook-after-start with exit code 75',
   ],
   [
+    'a resume waits for a drain that has outlived its console, and then drains anew',
+    'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains all 120s; 100s restart anna h2; seen:drain#1+5s crash anna; seen:drain#1+40s resume ben',
+    /ben sees stop blocked\n.*h2 ends anna's hook-drain with exit code 0\n.*ben sees stop ready.*ben sends hook-drain to h2/s,
+  ],
+  [
+    'a removal that is killed in a renewed drain resumes at its reset',
+    'seed 1 peers 3 spares 0 services; 0s service kv:unit all; 0s drains all 15s; 100s remove anna h2; ran:unit-disable#1 cut anna h3 40s; seen:drain#2+5s crash anna; seen:drain#2+60s resume ben',
+    /ben resumed remove-peer \w+\n\s*\S+ ben sees reset uncertain.*ben sends hook-drain to h2.*ben sends weave-reset to h2/s,
+  ],
+  [
     'a host whose after-start has vanished is not drained',
     'seed 7 peers 3 spares 0; 0s hooks h2; 70s restart-together anna; seen:traffic#1 delete-after-start h2',
     'goes on without the hook before-stop',

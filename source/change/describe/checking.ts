@@ -21,7 +21,7 @@ function checkingText(run: Run, step: Step, since: Millis): Message {
   if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
   if (run.at === 0) return 'Checking all hosts once more before the first step.';
   if (run.answer?.step === step.id)
-    return 'Checking that nothing has failed while the question was open. The step then begins.';
+    return 'Checking that nothing has failed since the question was shown. The step then begins.';
   if (run.prepared.length > 0)
     return 'Checking that nothing has failed during the drain. The step then goes on.';
   const retested = run.retests?.filter((retest) => retest.since === since).map(({ host }) => host) ?? [];
