@@ -288,8 +288,9 @@ function mayPollInBackground(
   if (planned !== null) return true;
   // The lock isn't read before every host that answers has been read once. A running change watches the lock itself.
   const isReadingHosts = peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
-  const isChangeRunning = change?.snapshot().run.ended === null;
-  return !isReadingHosts && !isChangeRunning;
+  const { run, lockExit } = change?.snapshot() ?? {};
+  // A reading during the release would still be on the screen when the change is done.
+  return !isReadingHosts && run?.ended !== null && lockExit !== 'releasing';
 }
 
 /** Reads the lock periodically, so that everybody sees who is changing the cluster, and when the lock is free again. */
