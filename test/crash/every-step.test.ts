@@ -26,16 +26,19 @@ const strictSchedule = (head: string, ...events: readonly string[]): string =>
 /** The moments to kill a console at: each command when it is on record, sent and over, and each step without a command. */
 const momentsIn = ({ lines }: RunResult): readonly string[] => {
   let [steps, commands] = [0, 0];
+  const end = Number.parseFloat(lines.findLast((line) => line.includes('anna sees finished')) ?? '');
   // The text from each arrival at a step to the next.
   return lines
     .join('\n')
-    .split(/(?= \w+ comes to )/)
+    .split(/^(?=.* comes to )/m)
     .slice(1)
     .flatMap((text) => {
       steps += 1;
       const sent = (text.match(/ \w+ sends /g) ?? []).map(() => ++commands);
-      if (!text.startsWith(' anna')) return [];
-      if (sent.length === 0) return `seen:step#${steps}+0.01s`;
+      if (!text.includes(' anna comes to ')) return [];
+      // The last checks may pass at once, and a later kill would leave nothing to resume.
+      if (sent.length === 0)
+        return `seen:step#${steps}${Number.parseFloat(text) + 0.01 < end ? '+0.01s' : ''}`;
       return sent.flatMap((nth) => ['logged', 'sent', 'ran'].map((at) => `${at}:change#${nth}`));
     });
 };

@@ -261,7 +261,7 @@ it.each([
   ],
   [
     'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
-    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 110s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
+    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 107s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
     'give all the same WEAVE_PASSWORD',
   ],
   [
@@ -451,7 +451,7 @@ it.each([
   ],
   [
     'a host that is half swapped for another by hand can be taken out',
-    'seed 121099 peers 3 spares 2 literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+20s remove anna h4; seen:calm#3+0s hand-add-halfway h4; seen:calm#3+20s hand-remove-halfway h1; seen:calm#3+40s hand-reboot h1',
+    'seed 121099 peers 3 spares 2 literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+20s remove anna h4; seen:calm#3+0s hand-add-halfway h4,h4; seen:calm#3+20s hand-remove-halfway h1,h2,h4; seen:calm#3+40s hand-reboot h1',
     'Remove h1: done',
   ],
   [
@@ -506,7 +506,7 @@ it.each([
   ],
   [
     'a host that was added again by hand can be listed while some PEERS still names one that has left',
-    'seed 10002368 peers 3 spares 2 literal colleague; seen:calm#1+0s add anna h4; seen:calm#2+0s rotate-log h1,h2,h3,h4,h5; seen:calm#2+20s hand-remove-halfway h4; seen:calm#2+40s hand-reboot h4; seen:calm#3+0s tear-log h1,h2,h4,h5; seen:calm#3+20s new-machine h4; seen:calm#3+40s hand-add-halfway h4; seen:calm#4+0s hand-remove-halfway h4; seen:calm#4+20s hand-reboot h4; seen:calm#5+0s hand-add-short h4; seen:calm#6+0s remove anna h4; seen:calm#7+0s reimage h4; seen:calm#7+20s hand-add-short h4; seen:calm#7+40s hand-remove-halfway h2',
+    'seed 10002368 peers 3 spares 2 literal colleague; seen:calm#1+0s add anna h4; seen:calm#2+0s rotate-log h1,h2,h3,h4,h5; seen:calm#2+20s hand-remove-halfway h4,h4; seen:calm#2+40s hand-reboot h4; seen:calm#3+0s tear-log h1,h2,h4,h5; seen:calm#3+20s new-machine h4; seen:calm#3+40s hand-add-halfway h4,h1,h2; seen:calm#4+0s hand-remove-halfway h4,h1,h2; seen:calm#4+20s hand-reboot h4; seen:calm#5+0s hand-add-short h4; seen:calm#6+0s remove anna h4; seen:calm#7+0s reimage h4; seen:calm#7+20s hand-add-short h4; seen:calm#7+40s hand-remove-halfway h2,h3,h4',
     /Add h4: done.*dora plans align/s,
   ],
   [
@@ -556,12 +556,12 @@ it.each([
   ],
   [
     'the same if no PEERS names it',
-    'seed 10007239 peers 3 spares 2 names literal colleague; seen:calm#1+0s hand-add-halfway h4; seen:calm#1+20s hand-add-short h5; seen:calm#2+0s die h5; seen:calm#3+0s reimage h5; seen:calm#3+20s hand-add-short h5; seen:calm#3+40s hand-remove-halfway h2',
-    'dora plans add-peer web5.a.example',
+    'seed 10007239 peers 3 spares 2 names literal colleague; seen:calm#1+0s hand-add-halfway h4,h2,h3; seen:calm#1+20s hand-add-short h5; seen:calm#2+0s die h5; seen:calm#3+0s reimage h5; seen:calm#3+20s hand-add-short h5; seen:calm#3+40s hand-remove-halfway h2,h3',
+    /hand-remove-halfway.* plans add-peer web5\.a\.example/s,
   ],
   [
     'a host without addresses that half of the peers list is not synced back in',
-    'seed 131193 peers 4 literal colleague; seen:calm#1+0s die h2; seen:calm#2+20s new-machine h2; seen:calm#2+40s hand-add-halfway h2; seen:calm#3+20s hand-remove-halfway h2; seen:calm#3+40s hand-reboot h2; seen:calm#3+60s hand-remove-halfway h4',
+    'seed 131197 peers 4 literal colleague; seen:calm#1+0s die h2; seen:calm#2+20s new-machine h2; seen:calm#2+40s hand-add-halfway h2,h1,h4; seen:calm#3+20s hand-remove-halfway h2,h1,h4; seen:calm#3+40s hand-reboot h2; seen:calm#3+60s hand-remove-halfway h4,h1',
     'anna plans remove-peer 10.0.0.2',
   ],
   [
@@ -571,7 +571,7 @@ it.each([
   ],
   [
     'an add that drift blocks advises no sync which would drop its host',
-    'seed 1 peers 5 literal colleague; seen:calm#1+0s remove anna h3; seen:calm#2+0s hand-add-short h3; seen:calm#2+20s hand-remove-halfway h1; seen:calm#2+40s hand-reboot h1',
+    'seed 1 peers 5 literal colleague; seen:calm#1+0s remove anna h3; seen:calm#2+0s hand-add-short h3; seen:calm#2+20s hand-remove-halfway h1,h2,h3; seen:calm#2+40s hand-reboot h1',
     'List h1 on all peers first: weave-console add h1',
   ],
   [

@@ -60,7 +60,9 @@ export const happen = (
       if (service) for (const host of hosts) site.workloads.happen(event, service, host);
       else if (isIn(changes, verb)) person?.begin(changes[verb](...hosts.map(({ address }) => address)));
       else if (isIn(hostFaults, verb)) for (const host of hosts) hostFaults[verb](host, lasts);
-      else if (isIn(handwork, verb)) for (const host of hosts) handwork[verb](host, site);
+      else if (isIn(handwork, verb))
+        for (const host of verb.endsWith('-halfway') ? hosts.slice(0, 1) : hosts)
+          handwork[verb](host, site, hosts);
       else if (isLie(verb)) for (const host of hosts) host.lie(verb, lasts);
       else throw new Error(`The simulation has no model of ${verb}.`);
   }

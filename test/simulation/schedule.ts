@@ -65,7 +65,7 @@ export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as
  * What a colleague does to a host without the console.
  *
  * - `hand-add`, `hand-remove`: all steps of weave's guide. `-short` leaves out the optional one, and `-halfway` stops
- *   before all peers have the new PEERS.
+ *   before all peers have the new PEERS. Further hosts name those that get it, and `h4,h4` none.
  * - `hand-reboot`: a reboot after `hand-remove`, which has left the unit enabled.
  * - `reimage`, `new-machine`: a removed host's address gets a new installation, with the same or a new peer name.
  * - `rotate-log`, `cut-log`, `tear-log`: the audit log loses all lines, all but the last, or the end of the last.

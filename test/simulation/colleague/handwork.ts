@@ -11,7 +11,7 @@ import { call } from '../world/programs.ts';
 // What a colleague does without the console. Adding and removing follow weave's guide "Uniform Fixed Clusters".
 
 export type Workplace = Cluster & { readonly history: History };
-type Work = (host: Host, site: Workplace) => unknown;
+type Work = (host: Host, site: Workplace, named: readonly Host[]) => unknown;
 
 /** How far the colleague follows the guide. `short` leaves out its optional step. */
 type Extent = 'whole' | 'short' | 'halfway';
@@ -24,19 +24,22 @@ function writePeers({ machine }: Host, site: Workplace): void {
   machine.files.write(hostPaths.environmentFile, `PEERS="${entries.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);
 }
 
-/** Gives the other peers the new PEERS, and returns those that have got it. */
-function distribute(changed: Host, site: Workplace, extent: Extent): readonly Host[] {
+/** Gives the other peers the new PEERS, and returns those that have got it. Halfway, it is the `named` ones, or else any. */
+function distribute(changed: Host, site: Workplace, extent: Extent, named: readonly Host[]): readonly Host[] {
   const { random } = site.world;
   const others = membersOf(site).filter((host) => host !== changed && host.machine.host.up);
-  const reached =
-    extent === 'halfway' ? random.shuffle(others).slice(0, random.below(others.length)) : others;
+  const some = () =>
+    named.length > 1
+      ? others.filter((host) => named.includes(host))
+      : random.shuffle(others).slice(0, random.below(others.length));
+  const reached = extent === 'halfway' ? some() : others;
   for (const host of reached) writePeers(host, site);
   return reached;
 }
 
 const add =
   (extent: Extent): Work =>
-  async (host, site) => {
+  async (host, site, named) => {
     const { machine } = host;
     const { files, world } = machine;
     if (!machine.host.up || machine.host.volume !== null || site.history.members.has(host.address)) return;
@@ -47,16 +50,16 @@ const add =
     await machine.start();
     await machine.sleep(5_000);
     if (host.weaver && world.random.next() < 0.7) allocate(world, host.weaver);
-    if (extent !== 'short') distribute(host, site, extent);
+    if (extent !== 'short') distribute(host, site, extent, named);
   };
 
 const remove =
   (extent: Extent): Work =>
-  async (host, site) => {
+  async (host, site, named) => {
     if (host.weaver === null || membersOf(site).length < 3) return;
     site.history.leftByHand(host);
     await call(host.machine, 'weave', 'reset');
-    for (const { machine } of distribute(host, site, extent))
+    for (const { machine } of distribute(host, site, extent, named))
       if (extent === 'whole') await call(machine, 'weave', 'forget', host.calledBy(site.naming.listStyle));
   };
 
