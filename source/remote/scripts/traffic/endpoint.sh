@@ -58,8 +58,7 @@ ask_weave() { on_host curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$c
 # end_with WORD: prints why this host can take no part in the test, and ends the script.
 end_with() { echo "$1"; exit 0; }
 
-# thrice COMMAND...: tries a command up to three times. The first packet may wait for ARP, and sleeve, weave's
-# slower transport, answers the first large one with the MTU of the path.
+# thrice COMMAND...: tries a command up to three times. The first packet may wait for ARP.
 thrice() { "$@" || "$@" || "$@"; }
 
 # at_once COMMAND...: runs a command ten times in parallel.
@@ -90,17 +89,19 @@ ping_ten_times() {
 # test_address ADDRESS: prints `ok`, `none`, `lossy`, `no-large` or `no-tcp`, and the shortest round trip time or `-`.
 # `ping-only` follows if only pings have the fault: TCP passes the same trial.
 test_address() {
-  address=$1 has_ping=no has_tcp=no
-  # Try TCP and a small ping side by side.
+  address=$1
+  # TCP is tried beside the pings: the server takes few connections at once, and one that it drops waits for a second.
   thrice download "$address" 1 &
-  if thrice ping_once "$address" "$small" >/dev/null; then has_ping=yes; fi
-  if wait $!; then has_tcp=yes; fi
-  if [ $has_ping = no ]; then
-    echo "none - $([ $has_tcp = yes ] && echo ping-only)"
+  tcp_trial=$!
+  if ! thrice ping_once "$address" "$small" >/dev/null; then
+    if wait $tcp_trial; then echo 'none - ping-only'; else echo 'none - '; fi
     return
   fi
 
+  # Sleeve, weave's slower transport, refuses the first large packet with the MTU of the path. Nobody waits for that one.
+  ping_once "$address" "$large" >/dev/null &
   ping_ten_times "$address"
+  if wait $tcp_trial; then has_tcp=yes; else has_tcp=no; fi
   # One lost ping is tolerated.
   if [ "$answered" -lt 9 ]; then
     echo "lossy $fastest $(download_ten_times "$address" && echo ping-only)"
