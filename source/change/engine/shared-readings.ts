@@ -42,14 +42,14 @@ export function canReuseReadings(run: Run, step: Step, context: CheckContext, si
   });
 }
 
-/** Returns the hosts to read while the current step is verified, for the steps after it that send nothing. */
+/** Returns the hosts to read while the current step is verified, for the steps after it that can reuse them. */
 export function hostsToReadAhead(run: Run, context: CheckContext, at = run.at + 1): readonly HostAddress[] {
   const [steps, position] = [allSteps(run), { view: context.view, isVerifying: true }];
   const step = steps[at];
   const isServed = (host: HostAddress) =>
     servesStep(probeOptionsFor(steps, host, run.at, position), run, host, at, context);
-  if (!step || commandOf(step)?.varies || !sendsNothing(run, step, context)) return [];
-  if (!hostsToRead(step).every(isServed)) return [];
+  if (!step || commandOf(step)?.varies || !hostsToRead(step).every(isServed)) return [];
+  if (!sendsNothing(run, step, context)) return commandOf(step)?.file?.diff ? hostsToRead(step) : [];
   return [
     ...new Set([...hostsToRead(step), ...hostsToCompare(step), ...hostsToReadAhead(run, context, at + 1)]),
   ];

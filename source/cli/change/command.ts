@@ -128,7 +128,8 @@ const openConsoleForChange = async (
   const planCommand = formatCommandLine(['plan', ...typedWords(typed)], options);
   const terminal = requireTerminal(options, command, `To print the plan: ${planCommand}`);
   const selection = optionsForChange(kind, hosts, options);
-  const cluster = await clusterForChange(kind, hosts, await loadCluster(selection));
+  const loadScreens = () => void import('../../ui/run.tsx');
+  const cluster = await clusterForChange(kind, hosts, await loadCluster(selection, loadScreens));
   const { inventory } = cluster;
   const open = async (opening: Opening) => {
     const { openConsole } = await import('../console/open-console.tsx');

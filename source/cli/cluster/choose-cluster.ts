@@ -134,12 +134,12 @@ const waitForSshConfig = async (cluster: Cluster): Promise<Cluster> => {
 };
 
 /** Asks the cluster's host for its peers over SSH. Only a cluster that was named by a single host has `discover`. */
-const withDiscoveredPeers = async (cluster: Cluster): Promise<Cluster> => {
+const withDiscoveredPeers = async (cluster: Cluster, meanwhile?: () => void): Promise<Cluster> => {
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
   const { sharedAnswers } = cluster;
   const { parts: connection } = await connect(cluster.inventory, undefined, { sharedAnswers });
-  const hostState = await pollHostOnce(host, connection.pollerOf(host)).finally(connection.close);
+  const hostState = await pollHostOnce(host, connection.pollerOf(host), meanwhile).finally(connection.close);
   sharedAnswers?.remember([hostState]);
   const inventory = await cluster.discover(hostState);
   if (inventory === null) return cluster;
@@ -147,18 +147,19 @@ const withDiscoveredPeers = async (cluster: Cluster): Promise<Cluster> => {
   return { ...cluster, inventory, discover: undefined };
 };
 
-/** Loads the cluster that the options name, with all its hosts. Throws UsageProblem unless they name exactly one. */
-export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
+/**
+ * Loads the cluster that the options name, with all its hosts. Throws UsageProblem unless they name exactly one.
+ * `meanwhile` is called if there is time to spare, while a host is read for its peers.
+ */
+export const loadCluster = async (options: CommonOptions, meanwhile?: () => void): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
     throw new UsageProblem(
       `Which cluster? Add --cluster NAME: ${listClusterNames(choice.config.entries)}. ` +
         `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
     );
-  return withDiscoveredPeers({
-    ...(await waitForSshConfig(choice.cluster)),
-    sharedAnswers: newSharedAnswers(),
-  });
+  const cluster = await waitForSshConfig(choice.cluster);
+  return withDiscoveredPeers({ ...cluster, sharedAnswers: newSharedAnswers() }, meanwhile);
 };
 
 /** Returns the options for a change. If it creates a cluster and none is configured, its `hosts` become `--peers`. */

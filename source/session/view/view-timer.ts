@@ -98,7 +98,10 @@ export const startViewTimer = (parts: ViewTimerParts) => {
       const isLastOfRound = answer.kind === 'polled' && !hosts.isAnyBeingPolled();
       const isLogin = answer.kind === 'polled' && isOpening() && before.poll === null;
       if (isLastOfRound && isOpening()) noRebuildBefore = 0;
-      if (isLastOfRound) rebuildIn(0);
+      // The header's verdict and a plan wait for the first reading of every host.
+      const isLastToBeRead =
+        answer.kind === 'read' && !before.reading && hosts.all().every(({ reading }) => reading);
+      if (isLastOfRound || isLastToBeRead) rebuildIn(0);
       else if (isLogin) rebuildIn(loginPause);
       else rebuildSoon();
     },

@@ -168,7 +168,12 @@ describe('the end of a watch', () => {
   it.each<[string, Step, readonly string[]]>([
     ['for a check that follows', checking(readsOn([h1, h2])), [h1, h2]],
     ['not for a check that needs more facts', checking(readsOn([h1, h2], 'names')), []],
-    ['not for a command', stepOf('b', readingHosts([h1, h2])), []],
+    [
+      'for the write of a file',
+      stepOf('b', { ...readingHosts([h2]), ...sending('b', { file: { path: '/a', diff: () => null } }) }),
+      [h2],
+    ],
+    ['not for another command', stepOf('b', readingHosts([h1, h2])), []],
   ])('reads hosts a second ahead, %s', (_, next, hosts) => {
     expect(watched(next).see({ 'b-after': 'block' }, 3_900)).toEqual([
       { kind: 'inspect', hosts },
