@@ -261,7 +261,7 @@ it.each([
   ],
   [
     'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
-    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 107s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
+    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 105s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
     'give all the same WEAVE_PASSWORD',
   ],
   [
