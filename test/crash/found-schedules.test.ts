@@ -375,6 +375,11 @@ it.each([
     /ben resumed remove-peer \w+\n\s*\S+ ben sees reset uncertain.*ben sends hook-drain to h2.*ben sends weave-reset to h2/s,
   ],
   [
+    'a host that loses power in its drain, and is never stopped, is put back after a question',
+    'seed 112 peers 3 spares 0 services hasty; 0s hooks all; 100s patch-day anna; seen:drain#1+0s reboot h1 60s',
+    /anna sends hook-after-start to h1.*anna sees finished/s,
+  ],
+  [
     'a host whose after-start has vanished is not drained',
     'seed 7 peers 3 spares 0; 0s hooks h2; 70s restart-together anna; seen:traffic#1 delete-after-start h2',
     'goes on without the hook before-stop',

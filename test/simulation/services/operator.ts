@@ -1,7 +1,7 @@
 import { applicationsInTheWay } from '../../../source/change/describe/waiting.ts';
 import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
-import { currentStep } from '../../../source/change/engine/run-update.ts';
+import { allSteps, currentStep } from '../../../source/change/engine/run-update.ts';
 import { maintenanceOf, optionalReason, stopsWeave } from '../../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import { textOf } from '../../support/plans/messages.ts';
@@ -56,7 +56,11 @@ export const driveUnderServices = async (change: ActiveChange, parts: DriveParts
     }
     if (phase.phase === 'ready') {
       const isOwed = rebooted && isDrained(rebooted) && afterStartOf(rebooted) === confirmedHook;
-      if (isOwed && !step.id.startsWith('containers:'))
+      // The stop's confirmation ends at a failed drain, so one that was never sent covers nothing.
+      const wasStopped = allSteps(run).some(
+        (one) => stopsWeave(one) && one.on === step.on && run.sent.has(one.id),
+      );
+      if (isOwed && wasStopped && !step.id.startsWith('containers:'))
         log.violate(
           'no-key',
           `After its reboot, ${rebooted} stays drained until somebody confirms ${step.id}.`,
