@@ -570,6 +570,11 @@ it.each([
     'anna plans remove-peer 10.0.0.2',
   ],
   [
+    'no advice to sync drops a linked peer that the config lacks',
+    'seed 131209 peers 4 literal colleague; seen:calm#1+0s die h2; seen:calm#2+20s new-machine h2; seen:calm#2+40s hand-add-halfway h2; seen:calm#3+20s hand-remove-halfway h2; seen:calm#3+40s hand-reboot h2; seen:calm#3+60s hand-remove-halfway h4',
+    'A sync also takes 10.0.0.2 out of PEERS',
+  ],
+  [
     'the sync that is to list a host everywhere has a source that lists it',
     'seed 20 peers 3 spares 2 literal colleague; seen:calm#1+0s remove anna h2; seen:calm#2+0s hand-add h2; seen:calm#4+20s hand-add-short h5',
     'If it is meant to be a peer: weave-console sync h5',

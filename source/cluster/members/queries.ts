@@ -106,6 +106,29 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
   return [...members, ...returned];
 });
 
+/** Returns the entries of a minority's PEERS that mean no host of the config, but a peer that is linked. */
+function listedStrangers({ peers, reports, identities, missingInConfig }: ClusterView): readonly string[] {
+  const entries = new Set(
+    peers.flatMap(({ host }) => launchPeers(currentHost(host).facts) ?? []).map(hostPart),
+  );
+  const isLinked = (entry: string) =>
+    reports.some(({ report }) =>
+      report.connections.some(
+        ({ state, address, peer }) =>
+          state === 'established' && [hostPart(address), peer?.nickname].includes(entry),
+      ),
+    );
+  return [...entries].filter(
+    (entry) => identities.hostOf(entry) === null && !missingInConfig.hosts.includes(entry) && isLinked(entry),
+  );
+}
+
+/** Returns the hosts about which a sync would decide whether they are in or out, whether or not the config has them. */
+export const decidedBySync = (view: ClusterView): readonly HostAddress[] => [
+  ...undecidedPeers(view),
+  ...listedStrangers(view),
+];
+
 /** Returns those of them that a sync would list everywhere. It keeps a removed host out, as the record says. */
 export const undecidedMembers = (view: ClusterView): readonly HostAddress[] =>
   undecidedPeers(view).filter((id) => view.peers.some((peer) => peer.id === id));

@@ -4,10 +4,10 @@ import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
 import {
+  decidedBySync,
   fixedPeers,
   isListedOnlyByStalePeers,
   outsidersIn,
-  undecidedPeers,
 } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
@@ -116,7 +116,7 @@ function describeChoice(view: ClusterView, first: HostAddress, undecided: readon
 
 /** Turns the advice to sync into a choice, while a sync would also decide whether some host is in or out. */
 export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView, finding: Found): Found {
-  const undecided = finding.suggestedChange?.kind === SUGGEST_SYNC.kind ? undecidedPeers(view) : [];
+  const undecided = finding.suggestedChange?.kind === SUGGEST_SYNC.kind ? decidedBySync(view) : [];
   const [first] = undecided;
   if (first === undefined) return finding;
   const choice = describeChoice(view, first, undecided);

@@ -9,7 +9,12 @@ import {
 } from '../../../base/text/message.ts';
 import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
-import { leftoverHosts, undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
+import {
+  decidedBySync,
+  leftoverHosts,
+  undecidedMembers,
+  undecidedPeers,
+} from '../../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../../cluster/members/signs.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
@@ -294,11 +299,11 @@ export const warnOfOutdatedPeerLists = (): Check =>
 export const warnOfUndecidedPeers = (): Check =>
   check('undecided', 'Every host in PEERS is meant to be a peer', ({ view }) =>
     mergeIssues(
-      undecidedPeers(view).map((id) =>
+      decidedBySync(view).map((id) =>
         warn(
           undecidedMembers(view).includes(id)
             ? msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`
-            : msg`This takes ${hostRef(id)} out of PEERS, although it has joined again since its removal. To keep it instead: ${consoleCommand('add', hostRef(id))}.`,
+            : msg`This takes ${hostRef(id)} out of PEERS, although it is linked with the peers. To keep it instead: ${consoleCommand('add', hostRef(id))}.`,
         ),
       ),
     ),
