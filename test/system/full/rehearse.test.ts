@@ -207,7 +207,7 @@ it('rehearses on a real cluster, tells how far it got, and leaves nothing behind
   await walk(screen, { warning: /only missing peer|refuses SSH/, upTo: /^Reclaim/ });
   await screen.until(/^ REHEARSAL lab [\s\S]*weave rmpeer 5a:ad:67:9d:75:62/);
   screen.kill('SIGTERM');
-  await screen.until(/h4.*not finished. It took .* and 2 confirmations[\s\S]*No step failed[\s\S]*--since/);
+  await screen.until(/h4.*not finished. It took .* and 1 confirmation\.[\s\S]*No step failed[\s\S]*--since/);
   expect(await screen.ended).toBe(143);
   expect(readdirSync(path).filter((name) => name.includes('weave'))).toEqual([]);
 });
