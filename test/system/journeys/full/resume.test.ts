@@ -27,7 +27,9 @@ it('a killed change that another machine finishes is one change on both', async 
   await other.until(/lock free/);
   const undos = [];
   for (const machine of [anna, ben]) {
-    expect(await printed(machine, 'history', '--demo')).toMatch(/^[^\n]*: done\n$/);
+    // The list also has the earlier changes that the demo's hosts have on record.
+    const listed = (await printed(machine, 'history', '--demo')).match(/Set a new password.*/g);
+    expect(listed).toEqual(['Set a new password on all peers: done']);
     undos.push((await printed(machine, 'history', 'show', 'last', '--demo')).split('\nUndo\n')[1]);
   }
   expect(undos).toEqual([expect.stringMatching(/^ {2}weave-console password [^\n]*\n$/), undos[0]]);
