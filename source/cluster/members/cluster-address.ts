@@ -5,6 +5,7 @@ import { type HostAddress, type HostConfig, loginName } from '../../host/invento
 import { addressesWithin, type OwnAddress } from '../../host/own-addresses.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
 import { addressesOnPeerNetwork, findPeerNetwork, type PeerNetwork, scopeOf } from './peer-network.ts';
+import { listingPeers } from './signs.ts';
 
 // A host has an address to log in to, and an address in the cluster, which goes into PEERS. This file finds the second.
 
@@ -98,7 +99,9 @@ export const findClusterAddress = (
 ): ClusterAddress => {
   const network = findPeerNetwork(view);
   const hasExplicitClusterIp = isIp(host.address) && loginName(host) !== host.address;
-  const isReinstalled = view.peers.some(({ id }) => id === host.address);
+  // A peer that no PEERS lists, such as an observer, has no entry to keep.
+  const isReinstalled =
+    view.peers.some(({ id }) => id === host.address) && listingPeers(view, host.address).listing.length > 0;
   if (hasExplicitClusterIp || isReinstalled) return { kind: 'as-named' };
   if (network.listed.length === 0) return findAddressWithoutList(view, host.address);
   if (network.subnets.length === 0) return findAddressBehindNat(view, host, read);

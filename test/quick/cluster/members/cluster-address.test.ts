@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { joinCluster } from '../../../../source/change/steps/join.ts';
 import { buildView } from '../../../../source/cluster/build-view.ts';
+import type { PeerView } from '../../../../source/cluster/cluster-view.ts';
 import { locateHosts } from '../../../../source/cluster/identity/locate-hosts.ts';
 import { findAddressIn, findClusterAddress } from '../../../../source/cluster/members/cluster-address.ts';
 import { chooseNewEntry, listEntryFor } from '../../../../source/cluster/members/list-entries.ts';
@@ -113,6 +114,13 @@ describe('the address of a new host in the cluster', () => {
     const { view, peer } = withNewHost(site, named, own);
     const found = findClusterAddress(view, peer);
     expect(found.kind === 'found' ? found.ip : found.kind).toBe(expected);
+  });
+
+  it('is the private one of a running peer that no PEERS lists', () => {
+    const { view, peer } = withNewHost('two networks', '192.168.0.9', '192.168.0.9/24 10.0.0.9/24');
+    const rows = view.outside.map((host) => ({ ...view.peers[0], id: peer.address, host }) as PeerView);
+    const withRow = { ...view, peers: [...view.peers, ...rows], outside: [] };
+    expect(findClusterAddress(withRow, peer)).toEqual({ kind: 'found', ip: '10.0.0.9' });
   });
 
   it('is that of the config, if the config has both', () => {
