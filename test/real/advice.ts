@@ -1,6 +1,6 @@
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll } from '../../scripts/lab/processes.ts';
-import { waitForCluster } from '../../scripts/lab/weave.ts';
+import { connectionsOf, waitForCluster } from '../../scripts/lab/weave.ts';
 import { runChange } from './confirm-steps.ts';
 import type { Finding } from './operator.ts';
 import type { Site } from './site.ts';
@@ -64,13 +64,35 @@ const addUnlistedPeer = async (site: Site): Promise<void> => {
   const { findings } = await site.operator.findings('status');
   const remedy = findings.find(({ id }) => id === 'not-in-peers')?.remedy ?? '';
   const [, host] = /weave-console add (\w[\w.-]*\w)/.exec(remedy) ?? [];
-  if (host) await runChange(site.operator, ['add', host]);
+  if (!host) return;
+  await runChange(site.operator, ['add', host]);
+  // Its weave was not restarted, so it still dials by its old list.
+  const after = await site.operator.findings('status');
+  const repairs = after.findings.flatMap(({ id, repair = [] }) => (id === 'list-drift' ? repair : []));
+  for (const { address, command } of repairs) await onAll(hostsIn(site, address), (on) => on.run(command));
+};
+
+const adviceOf = (checks: readonly Check[]): string =>
+  checks.flatMap(({ text, details }) => [text, ...details]).join('\n');
+
+/** Without its images and a registry, a host boots without weave. The plan of its restart must say how to get them. */
+const startAfterFailedPull = async (site: Site, host: Host): Promise<void> => {
+  await host.attempt('systemctl is-system-running --wait');
+  if ((await connectionsOf(host)) !== null) return;
+  const { checks } = await site.operator.json<{ checks: Check[] }>('plan', 'restart', host.name);
+  const command = imageCommands(site, adviceOf(checks)).find((one) => one.host === host);
+  if (!command) return;
+  await host.run(command.script);
+  await runChange(site.operator, ['restart', host.name]);
 };
 
 /** Boots the peers that are down, and makes the change that a finding then offers for them. */
 export const bringPeersBack = async (site: Site): Promise<void> => {
   site.operator.note('the peer that was down boots');
-  await onAll(site.peersDown, (host) => host.boot());
+  await onAll(site.peersDown, async (host) => {
+    await host.boot();
+    await startAfterFailedPull(site, host);
+  });
   await waitForCluster(site.peers);
   await makeOfferedChange(site);
   // Only a site whose PEERS never named the host can have made its list without it.
@@ -95,7 +117,7 @@ const repairSite = async (site: Site, blocking: readonly Check[], advice: string
 export const followAdvice = async (site: Site, args: readonly string[]): Promise<readonly string[]> => {
   const { checks } = await site.operator.json<{ checks: Check[] }>('plan', ...args);
   const blocking = checks.filter(({ level }) => level === 'block' || level === 'unknown');
-  const advice = blocking.flatMap(({ text, details }) => [text, ...details]).join('\n');
+  const advice = adviceOf(blocking);
   // Only a single peer can leave open which network is meant.
   if (site.peers.length === 1 && advice.includes('--address IP'))
     return [...args, '--address', site.peerAddress(site.newHost)];

@@ -18,7 +18,7 @@ export type Finding = {
   readonly because: string;
   readonly remedy: string;
   readonly fix?: { readonly kind: string; readonly target: string | null };
-  readonly repair?: readonly { readonly command: string }[];
+  readonly repair?: readonly { readonly address: string; readonly command: string }[];
 };
 
 export const describeFinding = ({ severity, id, title, because, remedy, repair = [] }: Finding): string =>
