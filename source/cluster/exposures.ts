@@ -77,12 +77,12 @@ export const findExposureBetween = (view: Peers, ips: readonly string[]): Narrow
  * Returns the command that ends an exposure, and releases its address; null if no command does both. Given the address,
  * `weave hide` leaves it allocated. Given the subnet, it hides all that weave has allocated for the host there.
  */
-export function releaseCommand(view: Peers, exposed: ExposedAddress): string | null {
+export function releaseCommand(view: Peers, exposed: ExposedAddress, weave: string): string | null {
   const inSubnet = (containersOfHost(view, exposed)?.exposed ?? []).filter((cidr) =>
     rangesOverlap(withoutPrefix(cidr), exposed.cidr),
   );
   return inSubnet.length === 1 && inSubnet[0] === exposed.cidr
-    ? `weave hide net:${subnetOf(exposed.cidr)}`
+    ? `${weave} hide net:${subnetOf(exposed.cidr)}`
     : null;
 }
 

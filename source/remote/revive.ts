@@ -1,6 +1,6 @@
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
-import { requireMatch } from './quote.ts';
+import { quote, requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { typedWeave } from './typed-line.ts';
 import { weaveSetupArguments } from './weave.ts';
@@ -13,11 +13,10 @@ export type ContainerAction = {
 };
 
 /** Returns an action as a person would type it. */
-export function typedAction({ verb, name, addresses = [] }: ContainerAction, peer?: HostConfig): string {
+export function typedAction({ verb, name, addresses = [] }: ContainerAction, weave: string): string {
   if (verb !== 'attach')
     return verb === 'connect' ? `docker network connect weave ${name}` : `docker ${verb} ${name}`;
-  const words = [verb, ...addresses, name];
-  return peer ? typedWeave(peer, ...words) : `weave ${words.join(' ')}`;
+  return `${weave} ${[verb, ...addresses, name].map(quote).join(' ')}`;
 }
 
 /** Builds the command that runs these actions in their order. */
@@ -33,7 +32,7 @@ export function reviveContainers(peer: HostConfig, actions: readonly ContainerAc
     [...weaveSetupArguments(peer), ...words],
     60_000 + 15_000 * actions.length,
     {
-      says: actions.map((action) => typedAction(action, peer)).join('; '),
+      says: actions.map((action) => typedAction(action, typedWeave(peer))).join('; '),
     },
   );
 }

@@ -4,6 +4,7 @@ import { relinkCommands, survivesReset } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 import { type ContainerAction, typedAction } from '../../remote/revive.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import { typedSystemctl } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -92,5 +93,7 @@ export function repairCommands(
   const lacksEntryPoint =
     wasReset && attachment?.method === 'proxy' && !survivesReset(containersOn(context, host), current.id);
   if (lacksEntryPoint) return null;
-  return containerActions(context, host, current, attachment, wasReset).map((action) => typedAction(action));
+  return containerActions(context, host, current, attachment, wasReset).map((action) =>
+    typedAction(action, weaveOn(context.view, host)),
+  );
 }

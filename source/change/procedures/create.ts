@@ -3,6 +3,7 @@ import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { downloadUrl, type Release } from '../../host/release.ts';
+import { typedWeave } from '../../remote/typed-line.ts';
 import { unitFirstStart, unitName } from '../../remote/unit.ts';
 import type { ScriptSource } from '../../remote/upgrade.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
@@ -269,7 +270,7 @@ const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => 
     wait: { ...start.wait, timeout: 300_000 },
     saveState: (context) => capturePriming(context, id, ids),
     undo: undoByHand(
-      msg`On ${hostRef(id)}: ${shellRef(`systemctl disable --now ${unitName(host.unit)}`)}, then ${shellRef('weave reset --force')}.`,
+      msg`On ${hostRef(id)}: ${shellRef(`systemctl disable --now ${unitName(host.unit)}`)}, then ${shellRef(typedWeave(host, 'reset', '--force'))}.`,
     ),
   });
 };

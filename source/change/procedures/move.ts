@@ -3,6 +3,7 @@ import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { portSuffix } from '../../host/address.ts';
 import { type HostConfig, withNewAddress } from '../../host/inventory.ts';
+import { typedWeave } from '../../remote/typed-line.ts';
 import { weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { leftoverSteps, withLeftoversPlanned } from '../applications/left-by-change.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
@@ -29,7 +30,7 @@ import { finalCheck, preCheck, step } from '../steps/builders.ts';
 import { replaceInPeerListStep } from '../steps/correct-peer-lists.ts';
 import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import type { ChangeScope } from '../steps/turn.ts';
-import { undoByHand } from '../steps/undo.ts';
+import { undoByCommands } from '../steps/undo.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
 
 // The `move` command, for a peer whose IP address has changed. The old address is replaced in PEERS and among the
@@ -66,7 +67,7 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
       label: msg`connect ${hostRef(on)}`,
       action: commandAction((context) => weaveConnect(peer, to + oldPortSuffix(context))),
       postconditions: [dialsNewAddress(on, moved)],
-      undo: undoByHand(msg`weave forget ${to} on ${hostRef(on)}.`),
+      undo: undoByCommands(on, typedWeave(peer, 'forget', to)),
     }),
     step({
       ...common,
@@ -78,7 +79,7 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
         return weaveForget(peer, targets.length > 0 ? targets : [from]);
       }),
       postconditions: [forgotOldAddress(on, moved)],
-      undo: undoByHand(msg`weave connect ${from} on ${hostRef(on)}.`),
+      undo: undoByCommands(on, typedWeave(peer, 'connect', from)),
     }),
   ];
 };

@@ -1,6 +1,7 @@
 import { hostRef, msg, shellRef } from '../../base/text/message.ts';
 import { bootTargets } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { typedWeave } from '../../remote/typed-line.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
@@ -143,7 +144,7 @@ export const newHostTurn = (
       ],
       wait: { ...start.wait, stableFor: 5_000 },
       undo: undoByHand(
-        msg`On ${hostRef(id)}: ${shellRef(`systemctl disable ${unitName(host.unit)}`)}, then ${shellRef('weave reset')}.`,
+        msg`On ${hostRef(id)}: ${shellRef(`systemctl disable ${unitName(host.unit)}`)}, then ${shellRef(typedWeave(host, 'reset'))}.`,
       ),
       ...overrides,
     }),

@@ -7,8 +7,8 @@ import { applyListChange, type ListChange, withListChange } from '../../host/fil
 import { listValue } from '../../host/files/environment-file.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
-import { quote } from '../../remote/quote.ts';
 import { thenRemoveTombstones } from '../../remote/tombstones.ts';
+import { typedWeave } from '../../remote/typed-line.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -210,7 +210,7 @@ export const connectStep = (peer: HostConfig, ...addresses: readonly string[]): 
     preconditions: [weaveAnswers(peer.address)],
     action: commandAction(() => (addresses.every(isWeaveAddress) ? weaveConnect(peer, ...addresses) : null)),
     postconditions: [hasConnectTarget(peer.address, ...addresses)],
-    undo: undoByCommands(peer.address, `weave forget ${addresses.map(quote).join(' ')}`),
+    undo: undoByCommands(peer.address, typedWeave(peer, 'forget', ...addresses)),
   });
 
 /** Returns the step that runs `weave forget` on a peer, with its saved connection targets for the host `id`. */
@@ -232,7 +232,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
     preconditions: [weaveAnswers(on), addressesValid(targets)],
     action: commandAction(() => (targets.every(isWeaveAddress) ? weaveForget(peer, targets) : null)),
     postconditions: [peerForgotten(on, id, targets)],
-    undo: undoByCommands(on, `weave connect ${targets.map(quote).join(' ')}`),
+    undo: undoByCommands(on, typedWeave(peer, 'connect', ...targets)),
   });
 };
 

@@ -2,7 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { weaveEndpoint } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { quote } from '../../remote/quote.ts';
+import { typedWeave } from '../../remote/typed-line.ts';
 import { isWeaveAddress, weaveForget } from '../../remote/weave.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -79,7 +79,7 @@ const forgetTargetsStep = (peer: HostConfig, stale: readonly string[]): Step => 
     preconditions: [weaveAnswers(on)],
     action: commandAction(() => (stale.every(isWeaveAddress) ? weaveForget(peer, stale) : null)),
     postconditions: [forgotten],
-    undo: undoByCommands(on, `weave connect ${stale.map(quote).join(' ')}`),
+    undo: undoByCommands(on, typedWeave(peer, 'connect', ...stale)),
   });
 };
 

@@ -18,6 +18,7 @@ import {
   NO_FULL_LIST,
 } from '../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import {
   adviceWithCommands,
   type FindingContext,
@@ -166,7 +167,7 @@ const describeLaunchByHand = (context: FindingContext, byHand: readonly HostAddr
     title: msg`Weave was started by hand on ${listHosts(byHand)}`,
     because: `Its unit is not active, so ${isDisabled ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
     remedy: adviceWithCommands('At a good moment, stop it and start it by its unit, on one host at a time:', [
-      'weave stop',
+      `${weaveOn(context, byHand[0])} stop`,
       `systemctl start ${unitOn(context, byHand[0])}`,
     ]),
     suggestedChange: suggestRestart(context.peers.some(hasUnit) ? byHand[0] : undefined),

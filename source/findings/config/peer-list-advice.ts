@@ -9,6 +9,7 @@ import { withoutDefaultPort } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { quote } from '../../remote/quote.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
 import { type Advice, type FindingContext, type Member, repairOn } from '../finding.ts';
 
@@ -65,16 +66,13 @@ export const failsOnlyFor = (
 };
 
 /** Returns the commands by which a running weave follows its PEERS. */
-function commandsToFollowList(
-  { identities }: FindingContext,
-  { id, facts, report }: Member,
-): readonly string[] {
+function commandsToFollowList(context: FindingContext, { id, facts, report }: Member): readonly string[] {
   const [listed, dialled] = [launchPeers(facts) ?? [], report?.targets ?? []];
-  const hostOf = (entry: string) => identities.hostOf(entry) ?? withoutDefaultPort(entry);
+  const hostOf = (entry: string) => context.identities.hostOf(entry) ?? withoutDefaultPort(entry);
   const command = (verb: string, entries: readonly string[], others: readonly string[]) => {
     const known = new Set([id, ...others.map(hostOf)]);
     const words = entries.filter((entry) => !known.has(hostOf(entry)) && isWeaveAddress(entry));
-    return words.length > 0 ? [`weave ${verb} ${words.map(quote).join(' ')}`] : [];
+    return words.length > 0 ? [`${weaveOn(context, id)} ${verb} ${words.map(quote).join(' ')}`] : [];
   };
   return listed.length > 0
     ? [...command('connect', listed, dialled), ...command('forget', dialled, listed)]

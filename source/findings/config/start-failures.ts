@@ -23,6 +23,7 @@ import {
   type Obstacle,
   possibleObstacle,
 } from '../../host/startup/obstacle.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import {
   adviceWithCommands,
   excerpt,
@@ -109,7 +110,7 @@ const leftoverObstacle = (host: AnyHost): Obstacle | null => {
 const reportLeftovers = (context: FindingContext) =>
   reportObstacles(context, 'leftover', leftoverObstacle).map((finding) => ({
     ...finding,
-    remedy: adviceWithCommands(finding.remedy, ['weave reset --force']),
+    remedy: adviceWithCommands(finding.remedy, [`${weaveOn(context, finding.peers[0])} reset --force`]),
   }));
 
 /** Reports files that systemd misreads. If a byte order mark is the cause, it suggests a sync of the config. */

@@ -44,7 +44,7 @@ const diagnoseUnusedAddress = (view: ClusterView, test: ConnectionTest, address:
   const advice = staleDnsEntry
     ? repairOn([staleDnsEntry.host], {
         advice: msg`To remove it, run on ${hostRef(staleDnsEntry.host)}:`,
-        commands: [removeNameCommand(staleDnsEntry)],
+        commands: [removeNameCommand(view, staleDnsEntry)],
       })
     : { remedy: 'Remove that address from the name.' };
   return {

@@ -14,6 +14,7 @@ import {
 import { missingNameServers } from '../../cluster/name-servers.ts';
 import { shortName } from '../../host/address.ts';
 import { quote } from '../../remote/quote.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import { repairOn } from '../finding.ts';
 import { describeMissingNameServer } from '../network/container-addresses.ts';
 import { type Diagnosis, noPath } from './diagnosis.ts';
@@ -108,7 +109,7 @@ const explainUnregistered = (
     because,
     ...repairOn([host], {
       advice: msg`${advice}, run on ${hostRef(host)}:`,
-      commands: [`weave dns-add ${container.name} -h ${quote(fullName)}`],
+      commands: [`${weaveOn(view, host)} dns-add ${container.name} -h ${quote(fullName)}`],
     }),
   };
 };
@@ -149,7 +150,9 @@ const explainMissingName = (view: ClusterView, { request }: ConnectionTest, look
       because: `${removed.dnsName} was removed from weaveDNS, although ${removed.container.name} still runs.`,
       ...repairOn([removed.host], {
         advice: msg`Unless that is meant, run on ${hostRef(removed.host)}:`,
-        commands: [`weave dns-add ${removed.container.name} -h ${quote(removed.dnsName)}`],
+        commands: [
+          `${weaveOn(view, removed.host)} dns-add ${removed.container.name} -h ${quote(removed.dnsName)}`,
+        ],
       }),
     };
   if (named[0]) return explainUnregistered(view, named[0], name);
@@ -159,7 +162,7 @@ const explainMissingName = (view: ClusterView, { request }: ConnectionTest, look
       because: msg`${offNetwork.name} runs on ${hostRef(offNetwork.host)}, but is not on the weave network.`,
       ...repairOn([offNetwork.host], {
         advice: 'If it belongs there, run on that host:',
-        commands: [`weave attach ${offNetwork.name}`],
+        commands: [`${weaveOn(view, offNetwork.host)} attach ${offNetwork.name}`],
       }),
     };
   if (offNetwork)

@@ -3,6 +3,7 @@ import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
 import { leastLinkedPeer } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { cloneAdvice } from '../../host/startup/startup-settings.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import {
   adviceWithCommands,
@@ -68,6 +69,7 @@ export const reportNameCollisions = (context: FindingContext): readonly RawFindi
     const { advice, commands } = cloneAdvice(
       facts,
       peers.length > 1 ? hostRef(peerToReset) : 'the newer host',
+      weaveOn(context, peerToReset),
     );
     const who = peers.length > 1 ? listHosts(peers) : msg`${listHosts(peers)} and another host`;
     return {

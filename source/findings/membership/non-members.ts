@@ -12,6 +12,7 @@ import { stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import {
   adviceWithCommands,
@@ -31,17 +32,17 @@ import { reportRemovedStranger } from './removed-hosts.ts';
 // is usually its host name.
 
 /** Reports that a host that is being added made a cluster of its own instead of joining. */
-export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
+export const reportFailedJoin = (context: FindingContext) =>
   // `spares` (the non-members) includes a host of the running change only if it has failed to join.
-  changing
-    .filter((host) => spares.some(({ id }) => id === host))
+  context.changing
+    .filter((host) => context.spares.some(({ id }) => id === host))
     .flatMap((host) =>
       findingAbout([host], {
         id: 'not-in-peers',
         severity: 'critical',
         title: msg`${hostRef(host)} made a cluster of its own`,
         because: STARTED_APART,
-        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: ${shellRef('weave reset --force')}.`,
+        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: ${shellRef(`${weaveOn(context, host)} reset --force`)}.`,
       }),
     );
 

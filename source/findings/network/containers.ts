@@ -2,6 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { listNames, namesWithVerb } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { type DeadName, deadNames } from '../../cluster/traffic/dead-names.ts';
 import { cutOffContainersTitle } from '../../cluster/traffic/failures.ts';
 import { type TrafficPath, trafficPaths } from '../../cluster/traffic/path-faults.ts';
@@ -11,6 +12,7 @@ import { knownValue } from '../../host/facts/known.ts';
 import { type HostFacts, trafficPathOf } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
 // Findings about single containers. Each has a link (a veth pair) to its host's bridge "weave", an address, and maybe
@@ -36,7 +38,7 @@ const reportBrokenLinks = ({ id, bridge }: Host, { attached }: HostContainers) =
   });
 };
 
-const reportDetached = ({ id }: Host, { detached }: HostContainers) => {
+const reportDetached = ({ id }: Host, { detached }: HostContainers, weave: string) => {
   if (detached.length === 0) return [];
   return findingAbout([id], {
     id: 'container-detached',
@@ -45,7 +47,7 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers) => {
       'Weave still has an address for the container, but its link is gone. Docker does not attach a container again when it restarts it.',
     ...repairOn([id], {
       advice: 'To mend that, run there:',
-      commands: detached.map(({ name, addresses }) => ['weave attach', ...addresses, name].join(' ')),
+      commands: detached.map(({ name, addresses }) => [weave, 'attach', ...addresses, name].join(' ')),
     }),
   });
 };
@@ -54,7 +56,7 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers) => {
  * Notes containers whose last name was removed.
  * That may be meant, as when one is taken out of a load-balanced name.
  */
-const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
+const reportLostNames = ({ id }: Host, { attached }: HostContainers, weave: string) => {
   const nameless = attached.filter(
     ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
   );
@@ -68,7 +70,7 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
     remedy: adviceWithCommands(
       'If that was not meant, run there:',
       nameless.flatMap(({ name, removedDnsNames }) =>
-        removedDnsNames.map((dns) => `weave dns-add ${name} -h ${quote(dns)}`),
+        removedDnsNames.map((dns) => `${weave} dns-add ${name} -h ${quote(dns)}`),
       ),
     ),
   });
@@ -78,24 +80,31 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
  * Returns the findings about the containers of one host.
  * There may be hundreds, so the result is cached until the host's facts change.
  */
-const reportForHost = memoize((facts: HostFacts, id: HostAddress) => {
+const reportForHost = memoize((facts: HostFacts, id: HostAddress, weave: string) => {
   const all = knownValue(facts.containers);
   if (all === undefined) return [];
   const host = { ...trafficPathOf(facts), id };
-  return [...reportBrokenLinks(host, all), ...reportDetached(host, all), ...reportLostNames(host, all)];
+  return [
+    ...reportBrokenLinks(host, all),
+    ...reportDetached(host, all, weave),
+    ...reportLostNames(host, all, weave),
+  ];
 });
 
 /** Reports running containers that have lost their link, their address or their name. */
 export const reportContainerFaults = (context: FindingContext) =>
-  trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));
+  trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id, weaveOn(context, id)));
 
 /**
  * Returns the command that removes a name.
  * `weave dns-remove` knows only those of outside services and of containers that exist.
  */
-export const removeNameCommand = ({ owner, address, name, controlAddress }: DeadName): string => {
+export const removeNameCommand = (
+  view: ClusterView,
+  { host, owner, address, name, controlAddress }: DeadName,
+): string => {
   const isOutsideService = owner === 'weave:extern';
-  if (isOutsideService) return `weave dns-remove ${address} -h ${quote(name)}`;
+  if (isOutsideService) return `${weaveOn(view, host)} dns-remove ${address} -h ${quote(name)}`;
   // The container may no longer exist, so the name is deleted through weave's HTTP API.
   const url = `http://${controlAddress}/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`;
   return `docker exec weave curl -X DELETE ${quote(url)}`;
@@ -112,7 +121,7 @@ export const reportDeadNames = (context: FindingContext) =>
       because: msg`No running container has ${listNames(namesOfHost.map(({ address }) => address))}, so clients that get this answer from weaveDNS fail. Weave on ${hostRef(host)} has added it.`,
       ...repairOn([host], {
         advice: 'Unless a container is about to get that address, run there:',
-        commands: namesOfHost.map(removeNameCommand),
+        commands: namesOfHost.map((name) => removeNameCommand(context, name)),
       }),
     });
   });

@@ -13,6 +13,7 @@ import {
   widened,
 } from '../../cluster/exposures.ts';
 import { quote } from '../../remote/quote.ts';
+import { weaveOn } from '../../remote/typed-line.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
 // Findings about the addresses that hosts take for themselves by `weave expose`. The connection test shares the
@@ -21,7 +22,8 @@ import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from 
 /** `weave hide` also deletes the host's name. Of several addresses, it is not known which one had it. */
 function exposeCommand(view: ClusterView, { host, dnsNames: [name] }: ExposedAddress, cidr: string): string {
   const isOnlyAddress = listExposed(view).filter((one) => one.host === host).length === 1;
-  return ['weave', 'expose', cidr, ...(name && isOnlyAddress ? ['-h', name] : [])].map(quote).join(' ');
+  const words = [cidr, ...(name && isOnlyAddress ? ['-h', name] : [])];
+  return `${weaveOn(view, host)} expose ${words.map(quote).join(' ')}`;
 }
 
 /** Says that a host has lost an address of `weave expose`, and how it gets it back. */
@@ -41,7 +43,7 @@ export const describeLostExposure = (view: ClusterView, lost: ExposedAddress) =>
       ...loss,
       remedy: msg`It is now the address of ${describeHolders(holders)}, so expose the host at another one.`,
     };
-  const release = releaseCommand(view, lost);
+  const release = releaseCommand(view, lost, weaveOn(view, host));
   const orRelease =
     release && adviceWithCommands('If the host no longer needs it, release it instead:', [release]);
   return {
@@ -82,12 +84,13 @@ function describeHarm(narrow: NarrowExposure): string {
 /** Says that a host exposes only a part of its containers' subnet, and how to end that. */
 export const describeNarrowExposure = (view: ClusterView, narrow: NarrowExposure) => {
   const { host, cidr, wider } = narrow;
+  const weave = weaveOn(view, host);
   return {
     title: msg`${hostRef(host)} exposes only ${subnetOf(cidr)} of the subnet ${wider}`,
     because: `Weave masquerades what enters or leaves that part over the host's bridge, and the answers find no way back. ${describeHarm(narrow)}`,
     ...repairOn([host], {
       advice: msg`Run on ${hostRef(host)}, and correct what exposes it at boot:`,
-      commands: [releaseCommand(view, narrow) ?? `weave hide ${cidr}`],
+      commands: [releaseCommand(view, narrow, weave) ?? `${weave} hide ${cidr}`],
       afterwards: adviceWithCommands('If the host needs its address, then expose it with the whole subnet:', [
         exposeCommand(view, narrow, widened(narrow)),
       ]),

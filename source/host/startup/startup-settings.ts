@@ -235,7 +235,7 @@ export const NEW_MACHINE_ID_COMMANDS = [
  * Weave must be stopped first: `weave reset` on a running clone gives away the addresses of the original.
  * The name comes back from the old bridge and volume, so `--force` has to delete them.
  */
-export const cloneAdvice = (facts: Facts, where: Message) => {
+export const cloneAdvice = (facts: Facts, where: Message, weave: string) => {
   const isNamed = configuredPeerName(facts) !== null;
   // The name goes into commands that the user will paste, so only harmless characters are accepted.
   const unit = /^[\w@.:-]+$/.exec(facts?.setup?.unit ?? '')?.[0] ?? 'weave.service';
@@ -245,9 +245,9 @@ export const cloneAdvice = (facts: Facts, where: Message) => {
     commands: [
       `systemctl stop ${unit}`,
       // The unit doesn't stop a weave that was started by hand.
-      'weave stop',
+      `${weave} stop`,
       ...(isNamed ? [] : NEW_MACHINE_ID_COMMANDS),
-      'weave reset --force',
+      `${weave} reset --force`,
       `systemctl start ${unit}`,
     ],
   };

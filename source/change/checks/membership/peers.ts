@@ -8,6 +8,7 @@ import { rangeRule, versionRule } from '../../../cluster/rules/consistency-rules
 import { encryptionRule } from '../../../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { cloneAdvice } from '../../../host/startup/startup-settings.ts';
+import { weaveOn } from '../../../remote/typed-line.ts';
 import { hasFault, type PeerReport } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, check, checkOn, mandatoryCheck, passesIf } from '../check.ts';
 import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '../host-lookup.ts';
@@ -80,7 +81,11 @@ export const peerNamesUnique = (ids: readonly HostAddress[], { hostNames = true 
       const cloneIds = clones.map(({ id }) => id);
       // The advice is for the peer with the fewest links, because resetting it breaks the fewest.
       const toReset = leastLinkedPeer(context.view, cloneIds);
-      const { advice, commands } = cloneAdvice(lookUpHost(context, toReset).lastFacts, hostRef(toReset));
+      const { advice, commands } = cloneAdvice(
+        lookUpHost(context, toReset).lastFacts,
+        hostRef(toReset),
+        weaveOn(context.view, toReset),
+      );
       const because = msg`${listHosts(clones)} have the same peer name: one is a clone. ${advice}`;
       return withCommands(block(because), toReset, commands);
     }

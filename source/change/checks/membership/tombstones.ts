@@ -6,6 +6,7 @@ import { hasRmpeerNeverStarted, locateTombstone } from '../../../cluster/members
 import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
+import { weaveOn } from '../../../remote/typed-line.ts';
 import { type PeerName, ringEntries } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
 import { type Check, type CheckContext, checkFactory, checkOn, mandatoryCheckOn } from '../check.ts';
@@ -180,7 +181,7 @@ function earlierRmpeerIssue(
       msg`${problem}. No other peer has heard of that, and ${executor} was removed as dead.`,
     );
   if (mark.name === nameToRemove(context, id) && isLeftToExecutor(context, id, others, mark))
-    return msg`${problem}. It still owns addresses, but no change runs rmpeer twice. If nothing else blocks this plan and weave stays stopped on ${hostRef(id)}, run ${shellRef(`weave rmpeer ${mark.name}`)} on ${executor}, and on no other host. Then check again.`;
+    return msg`${problem}. It still owns addresses, but no change runs rmpeer twice. If nothing else blocks this plan and weave stays stopped on ${hostRef(id)}, run ${shellRef(`${weaveOn(context.view, mark.executor ?? undefined)} rmpeer ${mark.name}`)} on ${executor}, and on no other host. Then check again.`;
   const isExecutorDown = mark.executor !== null && lookUpHost(context, mark.executor).report === null;
   const advice = isExecutorDown
     ? msg`Bring ${executor} back, or if it is dead for good, remove it first: ${consoleCommand('remove-dead', executor)}.`

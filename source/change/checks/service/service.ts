@@ -8,6 +8,7 @@ import { isHalfStarted } from '../../../host/peer-state.ts';
 import { FORK_SINCE, isOlderVersion } from '../../../host/release.ts';
 import { ADOPT_COMMAND } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchOption, launchVariable } from '../../../host/startup/startup.ts';
+import { weaveOn } from '../../../remote/typed-line.ts';
 import { unitStop } from '../../../remote/unit.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { hostState } from '../../saved-state.ts';
@@ -170,7 +171,7 @@ export const managedBySystemd = (id: HostAddress): Check => {
     // Without a unit, another check says what to do.
     if (lookUpHost(context, id).unit?.load === 'not-found') return null;
     const because = msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`;
-    return withCommands(block(because), id, ['weave stop']);
+    return withCommands(block(because), id, [`${weaveOn(context.view, id)} stop`]);
   });
 };
 
