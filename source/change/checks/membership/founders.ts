@@ -125,5 +125,7 @@ export function withAdviceIfTooFew({ view }: CheckContext, result: CheckResult):
   const { configured, majority, answering } = view.quorum.mesh;
   if (answering >= majority) return result;
   const lack = `Prime needs ${majority} peers, and weave answers on ${answering} of ${configured}.`;
-  return { ...result, details: [`${lack} ${DEAD_FOUNDER_ADVICE} Then restart weave where it runs.`] };
+  // As a detail, this would hide the finding that says how to start a host that is not dead.
+  const because = msg`${result.because} ${lack} ${DEAD_FOUNDER_ADVICE} Then restart weave where it runs.`;
+  return { ...result, because };
 }
