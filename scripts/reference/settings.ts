@@ -30,7 +30,10 @@ const detected = (value: string) => `read from the host; in a new cluster ${code
 const sharedSettings: Record<SharedName, Setting> = {
   user: ['The SSH user.', `${fromSsh} your user name`],
   port: ['The SSH port.', `${fromSsh} ${code(String(hostDefaults.port))}`],
-  jump: ['Jump hosts, as for `ssh -J`, or `none`.', `${fromSsh} none`],
+  jump: [
+    'Jump hosts, as for `ssh -J`, or `none`. ssh_config says where their host keys are.',
+    `${fromSsh} none`,
+  ],
   identity: ['A list of private key files.', `${fromSsh} ${hostDefaults.identity.map(code).join(', ')}`],
   knownHosts: [
     'A list of files with host keys.',

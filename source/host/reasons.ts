@@ -59,7 +59,7 @@ export const REASONS = {
       'Check /run/weave-console and /var/lib/weave-console there',
     'foreign-folder':
       'a folder of the lock (runtimeDir, stateDir) is a link, or not only root may write there. ' +
-      'Nothing was changed. Check it',
+      'Nothing was changed. By default they are /run/weave-console and /var/lib/weave-console: give them to root, and let nobody else write there',
     cannot: 'this account may not use the lock there: it needs root or sudo; nothing was changed',
     flock: 'the file system of runtimeDir does not support flock; set runtimeDir to a local one',
     failed: 'the record could not be written (disk full or read-only?); the old one is unchanged',

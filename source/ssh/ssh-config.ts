@@ -93,7 +93,9 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
     const seen = [...visited, targetKey(target)];
     if (seen.includes(targetKey(first)))
       throw new UsageProblem(
-        `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
+        target.jump
+          ? `${target.host} can't be its own jump host. Leave out --jump, or give that host "jump": "none" in the config.`
+          : `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );
     const localUser = localUserName();
     // The user for jump hosts that have none: the target's if the console's config lists them, else the local one.

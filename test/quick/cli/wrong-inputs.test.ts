@@ -171,6 +171,12 @@ const login = (given: object): string => {
   return config({ hosts: [{ address: '127.0.0.1', ...usual, ...given }] });
 };
 
+it('a host that is its own jump host is not blamed on ssh_config', needs('ssh'), async () => {
+  vi.stubEnv('PATH', sshHome(folder, '').env.PATH);
+  const said = await refused(config({ user: 'ops', jump: 'ops@127.0.0.9', hosts: hosts('127.0.0.9') }));
+  expect(said).toContain("127.0.0.9 can't be its own jump host.");
+});
+
 describe('known_hosts with', () => {
   const good = () => readFileSync(server.knownHosts, 'utf8');
   it.each([
