@@ -83,6 +83,7 @@ const startAfterFailedPull = async (site: Site, host: Host): Promise<void> => {
   const command = imageCommands(site, adviceOf(checks)).find((one) => one.host === host);
   if (!command) return;
   await host.run(command.script);
+  await makeOfferedChange(site);
   await runChange(site.operator, ['restart', host.name]);
 };
 

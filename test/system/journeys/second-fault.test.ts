@@ -49,7 +49,7 @@ const situations: readonly Situation[] = [
       [/go back: remove h6/, 'b'],
     ],
     peers: [1, 2, 3, 4, 5],
-    says: [/Not done: Update PEERS on 5 peers/],
+    says: [/Not done: [^.]*Update PEERS on 5 peers/],
   },
   {
     name: 'the person gives an addition up, and finishes it from the dashboard',
