@@ -22,6 +22,7 @@ const setup: Setup = {
   otherUnits: [],
   otherStarters: [],
   dockerPath: null,
+  containerLaunch: null,
 };
 
 it.each([
