@@ -37,8 +37,9 @@ const momentsIn = ({ lines }: RunResult): readonly string[] => {
       const sent = (text.match(/ \w+ sends /g) ?? []).map(() => ++commands);
       if (!text.includes(' anna comes to ')) return [];
       // The last checks may pass at once, and a later kill would leave nothing to resume.
-      if (sent.length === 0)
-        return `seen:step#${steps}${Number.parseFloat(text) + 0.01 < end ? '+0.01s' : ''}`;
+      const begin = Number.parseFloat(text);
+      if (begin === end) return [];
+      if (sent.length === 0) return `seen:step#${steps}${begin + 0.01 < end ? '+0.01s' : ''}`;
       return sent.flatMap((nth) => ['logged', 'sent', 'ran'].map((at) => `${at}:change#${nth}`));
     });
 };
