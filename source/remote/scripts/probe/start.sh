@@ -29,8 +29,9 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
-# has_read_error PATH...: whether one lies on a file system that has shut down after an error. XFS and some versions of
+# has_read_error FILE...: whether one lies on a file system that has shut down after an error. XFS and some versions of
 # ext4 then stay `rw` in the list of mounts, and answer `stat -f`, but open no file.
+# Give it no folder: the `head` of busybox reports an I/O error for each.
 has_read_error() {
   case $($sudo $timeout head -c 1 -- "$@" 2>&1 >/dev/null) in *'Input/output error'* | *'I/O error'*) ;; *) return 1 ;; esac
 }
@@ -48,7 +49,7 @@ find_docker_folders() {
   containerd_root=$root${containerd_root:-/var/lib/containerd}
   path_exists "$containerd_root"
   # 1 means that the folder is certainly missing, unless its disk has failed.
-  if [ $? = 1 ] && ! has_read_error "$containerd_root"; then containerd_root=; fi
+  if [ $? = 1 ] && ! has_read_error "$containerd_root/$containerd_file"; then containerd_root=; fi
 }
 
 is_on_ext() { [ "$($sudo $timeout stat -f -c %t "$1")" = ef53 ]; }
@@ -83,8 +84,8 @@ may_be_short() {
   pid=${pid%%[!0-9]*}
   # Asking for its free space would mount a disk that a stopped Docker doesn't use.
   if [ -z "$state$listed" ]; then set --; else set -- "$root/var/lib/docker"; fi
-  [ $# = 0 ] || ! has_read_error "$1" "$1/$docker_file" "$root/var/lib/containerd" \
-    "$root/var/lib/containerd/$containerd_file" "$root/proc/$pid/root/weavedb/weave-netdata.db" || return 0
+  [ $# = 0 ] || ! has_read_error "$1/$docker_file" "$root/var/lib/containerd/$containerd_file" \
+    "$root/proc/$pid/root/weavedb/weave-netdata.db" || return 0
   # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
   set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$@" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
   # If stat fails, df must tell.
@@ -109,7 +110,7 @@ emit_read_only() {
 }
 
 # emit_failed FOLDER FILE: prints the folder if the file in it shows that its disk has failed.
-emit_failed() { if [ -n "$1" ] && has_read_error "$1" "$1/$2"; then emit short-of "reads $1"; fi; }
+emit_failed() { if [ -n "$1" ] && has_read_error "$1/$2"; then emit short-of "reads $1"; fi; }
 
 # emit_docker_disk FOLDER: like emit_disk. For a start, it also prints the free space.
 emit_docker_disk() {
