@@ -50,6 +50,14 @@ it.each<[string, Given, string]>([
   ).toBe(`Move the container now. ${advice}`);
 });
 
+it('the question before the reset of the last peer sends no container to another host', () => {
+  const context = world({ hosts: { h3: placed('10.47.200.3 |') } });
+  const peers = context.view.peers.filter(({ id }) => id === host('h3'));
+  expect(describeMove({ ...context, view: { ...context.view, peers } }, host('h3')).map(textOf)).toEqual([
+    'Move the container now. No other peer is left, so whatever must keep running needs another network first.',
+  ]);
+});
+
 it.each<[string, Given, string]>([
   ['nobody serves', {}, 'Nobody serves etcd3.weave.local, which was in use. '],
   ['has moved', { containers: containersOf([etcd]) }, ''],

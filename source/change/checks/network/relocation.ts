@@ -34,6 +34,8 @@ export const pinnedContainers = (context: CheckContext, id: HostAddress): readon
 
 /** Says when the containers of these hosts can start elsewhere. */
 export function describeWhenToMove(context: CheckContext, ids: readonly HostAddress[]): Message {
+  if (context.view.peers.every(({ id }) => ids.includes(id)))
+    return 'No other peer is left, so whatever must keep running needs another network first.';
   const free = ids.flatMap((id) => containersToMove(context, id)).filter(({ fixed }) => fixed.length === 0);
   const pinned = ids.flatMap((id) => pinnedContainers(context, id));
   if (pinned.length === 0) {
