@@ -585,6 +585,11 @@ it.each([
     'List h1 on all peers first: weave-console add h1',
   ],
   [
+    'a cause that was accepted in the plan is accepted for every host',
+    'seed 1 peers 2 literal; 70s set-rolling anna',
+    'anna sends unit-stop to h2',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

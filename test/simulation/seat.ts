@@ -33,11 +33,15 @@ export type SeatParts = {
 const warningId = ({ check, key, because }: CheckRecord): string =>
   key ? `${check} ${key}` : render(because);
 
+const causesOf = (warning: CheckRecord) =>
+  partsOfResult(warning).flatMap(({ causes }) => causes ?? warningId(warning));
+
+/** Whoever accepts a warning, in the plan or later, accepts its causes too. */
+const acceptedWith = (warning: CheckRecord) => [warningId(warning), ...causesOf(warning)];
+
 /** The keys of a running change, for any kind of person. It tells the judges what that person has seen and answered. */
 export const takeSeat = (change: ActiveChange, { turn, process, history, log, addressOf }: SeatParts) => {
-  const accepted = new Set([...change.snapshot().run.acknowledged.values()].map(warningId));
-  const causesOf = (warning: CheckRecord) =>
-    partsOfResult(warning).flatMap(({ causes }) => causes ?? warningId(warning));
+  const accepted = new Set([...change.snapshot().run.acknowledged.values()].flatMap(acceptedWith));
   const isAccepted = (warning: CheckRecord) =>
     accepted.has(warningId(warning)) || causesOf(warning).every((cause) => accepted.has(cause));
   let [place, since] = ['', 0];
@@ -146,7 +150,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     waited: () => process.now() - since,
     accept: (warning: CheckRecord): void => {
       const { check, because } = warning;
-      for (const id of [warningId(warning), ...causesOf(warning)]) accepted.add(id);
+      for (const id of acceptedWith(warning)) accepted.add(id);
       history.accepted.add(check);
       // Whoever accepts that a founder is missing has gone on without it.
       for (const cause of causesOf(warning))
