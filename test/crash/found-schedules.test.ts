@@ -585,6 +585,11 @@ it.each([
     'List h1 on all peers first: weave-console add h1',
   ],
   [
+    'a peer whose log of a removal is torn does not count as having missed it',
+    'seed 11000378 peers 4 names two-networks literal colleague; seen:calm#1+0s hand-add h5; seen:calm#2+0s die h5; seen:calm#3+0s come-back h5; seen:calm#4+0s die h3; seen:calm#5+0s tear-log h2,h4,h5; seen:calm#5+20s reimage h3; seen:calm#5+40s hand-add-halfway h3',
+    'A sync also takes',
+  ],
+  [
     'a cause that was accepted in the plan is accepted for every host',
     'seed 1 peers 2 literal; 70s set-rolling anna',
     'anna sends unit-stop to h2',

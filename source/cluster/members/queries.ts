@@ -1,8 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import { hasDataVolume } from '../../host/host-facts.ts';
-import type { HostState } from '../../host/host-state.ts';
-import { currentHost } from '../../host/host-state.ts';
+import { currentHost, type HostState, loggedChanges } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -135,7 +134,7 @@ export const undecidedMembers = (view: ClusterView): readonly HostAddress[] =>
 
 /**
  * Whether a removed host is in PEERS only on a minority that has missed its removal: their logs have an earlier change,
- * but not that one. On any other peer, somebody has listed it since, and may be adding it back by hand.
+ * but no line of that one. On any other peer, somebody has listed it since, and may be adding it back by hand.
  */
 export function isListedOnlyByStalePeers(view: ClusterView, id: HostAddress): boolean {
   const { decisions } = view.roster;
@@ -143,8 +142,11 @@ export function isListedOnlyByStalePeers(view: ClusterView, id: HostAddress): bo
   if (removal?.intent !== 'leave' || stageOf(view, id).stage !== 'removed') return false;
   const { changes, order } = decisions.logs;
   const earlier = changes.filter((change) => isFollowed(order, change, [removal]));
-  const hasMissedIt = (peer: HostAddress) =>
-    !removal.witnesses.includes(peer) && earlier.some(({ witnesses }) => witnesses.includes(peer));
+  const hasMissedIt = (peer: HostAddress) => {
+    const logged = view.peers.flatMap(({ id, host }) => (id === peer ? loggedChanges(host) : []));
+    const has = (change: { readonly id: string }) => logged.some(({ id }) => id === change.id);
+    return !has(removal) && earlier.some(has);
+  };
   const { listing, lacking } = listingPeers(view, id);
   return listing.length < lacking.length && listing.every(hasMissedIt);
 }

@@ -477,6 +477,11 @@ describe('after work by hand', () => {
   it.each<[string, Partial<Site>, readonly string[]]>([
     ['has missed the removal', { witnesses: 'bc', otherChanges: [sync] }, ['align']],
     ['took part in the removal', {}, []],
+    [
+      'has logged only its start',
+      { witnesses: 'bc', otherChanges: [sync, `r1 reclaim-peer - ${d} - -`] },
+      [],
+    ],
     ['has no log from before the removal', { witnesses: 'bc' }, []],
   ])('a removed host has joined again, and the one peer that lists it %s: sync asks', (_, logs, fixes) => {
     const view = viewOf({ weave: 'linked', changes: [sync, removed], listedOn: 'ad', ...logs });
