@@ -3,7 +3,7 @@ import { findSource, parseTarget, planConnection } from '../cluster/connection/r
 import { withLabels } from '../cluster/describe/labels.ts';
 import { reportConnection } from '../findings/connection/report.ts';
 import { connectionDocument } from '../findings/json/connection-document.ts';
-import { findingGivenLock } from '../session/change/lock-view.ts';
+import { findingGivenLock } from '../session/change/lock-advice.ts';
 import { testConnection } from '../session/traffic/test-connection.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { connectForTest, withPoll } from './cluster/connect.ts';

@@ -17,14 +17,12 @@ import { describeLastTest, describeStaleness } from '../../cluster/traffic/descr
 import { type Fix, fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { currentReport } from '../../host/host-state.ts';
+import { adviceGivenLock, firstStepAdvice, lockCommands } from '../../session/change/lock-advice.ts';
 import {
-  adviceGivenLock,
   describeChangeInLock,
-  firstStepAdvice,
   groupMessagesByText,
   isLocked,
   type LockView,
-  lockCommands,
   lockDocument,
   lockLine,
 } from '../../session/change/lock-view.ts';

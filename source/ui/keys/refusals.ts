@@ -3,7 +3,8 @@ import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
-import { describeUnnamedHolder, firstStepAdvice } from '../../session/change/lock-view.ts';
+import { firstStepAdvice } from '../../session/change/lock-advice.ts';
+import { describeUnnamedHolder } from '../../session/change/lock-view.ts';
 import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import type { KeyContext, Label } from './key-binding.ts';
 

@@ -9,7 +9,7 @@ import { listGaps } from '../../cluster/gaps.ts';
 import { type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
-import { adviceGivenLock } from '../../session/change/lock-view.ts';
+import { adviceGivenLock } from '../../session/change/lock-advice.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey, findReplaceKey } from '../keys/index.ts';
 import { whyChangeCannotStart } from '../keys/refusals.ts';

@@ -10,7 +10,11 @@ import { hostsToRemove } from '../../../source/change/history/next-steps.ts';
 import { chooseKind, procedures } from '../../../source/change/procedures/index.ts';
 import { renderForView } from '../../../source/cluster/describe/names.ts';
 import { type Finding, findingsInWorkOrder } from '../../../source/findings/index.ts';
-import { adviceGivenLock, firstStepAdvice, lockCommands } from '../../../source/session/change/lock-view.ts';
+import {
+  adviceGivenLock,
+  firstStepAdvice,
+  lockCommands,
+} from '../../../source/session/change/lock-advice.ts';
 import type {
   ActiveChange,
   ChangeRequest,

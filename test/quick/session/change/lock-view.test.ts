@@ -1,13 +1,8 @@
 import { expect, it } from 'vitest';
 import { render } from '../../../../source/base/text/render.ts';
 import type { LockDecision } from '../../../../source/lock/votes.ts';
-import {
-  adviceGivenLock,
-  buildLockView,
-  firstStepAdvice,
-  lockDocument,
-  lockLine,
-} from '../../../../source/session/change/lock-view.ts';
+import { adviceGivenLock, firstStepAdvice } from '../../../../source/session/change/lock-advice.ts';
+import { buildLockView, lockDocument, lockLine } from '../../../../source/session/change/lock-view.ts';
 import { aRecord } from '../../../support/lock/lock-record.ts';
 
 const record = aRecord();
