@@ -236,6 +236,7 @@ main() {
   # If the unit or the container has failed, look for the cause.
   if shows_failure "$unit_state" || shows_failure "$state"; then emit_failure_log; fi
   if wants launch || wants starts || has_unit_failed; then emit_ports_in_use; fi
+  if wants starts || wants attached || wants trial || wants upgrade; then read_images; fi
   if ! wants files; then
     emit_shortages
     if [ -z "${borrows-}" ]; then emit_bridge; else skip_bridge; fi

@@ -55,6 +55,15 @@ describe('the trial of the weave script', () => {
     ]);
   });
 
+  it('begins once the images and containers are listed, each only once', () => {
+    const script = weave(`[ "$1" != status ] || grep -oE '^(images|ps)' {}/docker-calls >{}/listed`);
+    const stubs = { ip: "echo '7: weave: <UP>'" };
+    const { lines } = probe(stubs, { weave: script }, { trial: true, starts: true, attached: true });
+    const all = lines('docker-calls').flatMap((call) => /^(images|ps)/.exec(call)?.[0] ?? []);
+    expect(lines('listed')).toEqual(all);
+    expect(all.filter((call) => call === 'images')).toHaveLength(1);
+  });
+
   it.each([
     [
       "Docker's error, without its hint",
@@ -83,6 +92,17 @@ describe('the trial of the weave script', () => {
     const files = { ...recording, 'root/.docker/config.json': `{"proxies": {"default": {${settings}}}}` };
     expect(probe({}, files, { trial: true }).start.clientProxy !== undefined).toBe(isSent);
   });
+});
+
+it.each([
+  ['with a count of soft reboots is not asked for sysinit.target', ['SoftRebootsCount=0'], undefined],
+  ['without one is asked for it', [], '7'],
+])('a systemd %s', (_, count, sysinit) => {
+  const answers = `case $* in
+    *SoftRebootsCount*) printf '%s\\n' ${count.join(' ')} UserspaceTimestampMonotonic=5; exit ;;
+    *sysinit*) echo ActiveEnterTimestampMonotonic=7; exit ;;
+  esac; ${systemctl()}`;
+  expect(knownValue(probe({ systemctl: answers }, {}, {}).userspace)?.sysinit).toBe(sysinit);
 });
 
 describe('the trial write', () => {

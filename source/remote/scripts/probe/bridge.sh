@@ -112,7 +112,6 @@ list_attachments() {
   list_plugin_networks
   # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
   wants attached && contains "$links" ' weave: ' || return 0
-  read_images
   would_pull || ! can_ask_docker || { echo '@ weave-ps'; $sudo $long_timeout env -i PATH="$PATH" $settings "$weave" ps; }
 }
 

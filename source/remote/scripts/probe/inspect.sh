@@ -107,13 +107,13 @@ emit_added() {
 emit_userspace() {
   text=$($timeout systemctl show -p SoftRebootsCount,UserspaceTimestampMonotonic) || return 0
   if [ -n "$text" ]; then emit userspace "$text"; fi
+  case $text in *SoftRebootsCount=[0-9]*) return ;; esac
   text=$($timeout systemctl show sysinit.target -p ActiveEnterTimestampMonotonic)
   case $text in ActiveEnterTimestampMonotonic=[1-9]*) emit sysinit "${text#*=}" ;; esac
 }
 
-# inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that
-# optional group of facts.
-inspect() {
+# emit_for_change [ENTRY HOST PORT]...: `wants NAME` is true if the console asked for that optional group of facts.
+emit_for_change() {
   emit_fence_state
   if wants job; then emit_job; fi
   emit_hooks
@@ -124,13 +124,10 @@ inspect() {
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi
   if wants ssh; then emit_ssh_connection; fi
-  # Its lines may be long, so no background job may print meanwhile.
   if wants applications; then emit_applications; fi
   if wants sockets; then emit_sockets; fi
   if wants placement; then emit_placements; fi
-  if [ -n "$will_start" ] || wants trial || wants upgrade; then read_images; fi
   if [ -n "$will_start" ]; then emit_images; fi
-  if wants trial; then emit_weave_trial & fi
   emit_write_trials
   emit_protected_files
   if wants starts || wants upgrade; then emit_iptables; fi
@@ -147,4 +144,11 @@ inspect() {
     if [ $((count % 16)) -eq 0 ]; then wait; fi
   done
   wait
+}
+
+# inspect [ENTRY HOST PORT]...: prints the facts for a change. The trial mostly waits for Docker, so it runs beside the
+# rest, but only once the containers are listed. The pipe keeps its output from landing in the middle of a long line.
+inspect() {
+  if wants trial; then emit_weave_trial | { emit_for_change "$@" </dev/null; cat; }
+  else emit_for_change "$@"; fi
 }

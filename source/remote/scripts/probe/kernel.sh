@@ -44,7 +44,7 @@ emit_openvswitch() {
   elif [ -n "$modules" ] && [ -r "$modules/modules.dep" ]; then
     if grep -qs /openvswitch.ko "$modules/modules.dep" "$modules/modules.builtin"; then answer=yes; else answer=no; fi
   elif [ -n "$modules" ]; then answer=outside
-  elif lacks_symbol "$root/proc" ovs_dp_; then answer=no
+  elif lacks_symbol "$root/proc" ovs_dp_; then emit openvswitch no; return
   else answer=hidden; fi
   # It may be built in.
   if [ $answer != yes ] && grep -qs ' ovs_dp_' "$root/proc/kallsyms"; then answer=yes; fi
