@@ -64,12 +64,9 @@ thrice() { "$@" || "$@" || "$@"; }
 # at_once COMMAND...: runs a command ten times in parallel.
 at_once() { for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" & done; wait; }
 
-# ping_once ADDRESS BYTES: prints the round trip time, or fails. BYTES includes the 28 of the IP and ICMP headers.
-ping_once() {
-  reply=$(busybox ping -c 1 -W "$slowness" -s $(($2 - 28)) "$1" 2>/dev/null) || return
-  reply=${reply##*time=}
-  echo "${reply%% *}"
-}
+# exec_ping ADDRESS BYTES: replaces its subshell by one ping. BYTES includes the 28 of the IP and ICMP headers.
+exec_ping() { exec busybox ping -c 1 -W "$slowness" -s $(($2 - 28)) "$1" 2>/dev/null; }
+answers_ping() (exec_ping "$@" >/dev/null)
 
 # download ADDRESS BYTES: asks the other end for this many bytes over TCP, and succeeds if all arrive.
 download() {
@@ -82,7 +79,9 @@ download_ten_times() { for _ in 1 2 3 4 5 6 7 8 9 10; do download "$1" 1 || retu
 # ping_ten_times ADDRESS: sets $answered to the number of answers, and $fastest to the shortest round trip time or `-`.
 ping_ten_times() {
   # shellcheck disable=SC2046 # One word for each answer.
-  set -- $(at_once ping_once "$1" "$small" | sort -n)
+  set -- $(for word in $(at_once exec_ping "$1" "$small"); do
+    case $word in (time=*) echo "${word#*=}" ;; esac
+  done | sort -n)
   answered=$# fastest=${1:--}
 }
 
@@ -93,19 +92,19 @@ test_address() {
   # TCP is tried beside the pings: the server takes few connections at once, and one that it drops waits for a second.
   thrice download "$address" 1 &
   tcp_trial=$!
-  if ! thrice ping_once "$address" "$small" >/dev/null; then
+  if ! thrice answers_ping "$address" "$small"; then
     if wait $tcp_trial; then echo 'none - ping-only'; else echo 'none - '; fi
     return
   fi
 
   # Sleeve, weave's slower transport, refuses the first large packet with the MTU of the path. Nobody waits for that one.
-  ping_once "$address" "$large" >/dev/null &
+  exec_ping "$address" "$large" >/dev/null &
   ping_ten_times "$address"
   if wait $tcp_trial; then has_tcp=yes; else has_tcp=no; fi
   # One lost ping is tolerated.
   if [ "$answered" -lt 9 ]; then
     echo "lossy $fastest $(download_ten_times "$address" && echo ping-only)"
-  elif ! thrice ping_once "$address" "$large" >/dev/null; then
+  elif ! thrice answers_ping "$address" "$large"; then
     echo "no-large $fastest $(download "$address" $((large * 2)) && echo ping-only)"
   elif [ "$protocol" = tcp ] && [ $has_tcp = no ]; then
     echo "no-tcp $fastest"
@@ -287,8 +286,8 @@ send_packets() (
   ip neigh flush nud incomplete
   for target; do
     case $kind in
-    ping) at_once ping_once "$target" "$small" ;;
-    large) at_once ping_once "$target" "$large" ;;
+    ping) at_once exec_ping "$target" "$small" ;;
+    large) at_once exec_ping "$target" "$large" ;;
     tcp) at_once download "$target" 1 ;;
     lookup) at_once look_up 1 ;;
     esac &
