@@ -1,3 +1,4 @@
+import { memoize } from '../../base/memoize.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { LockRecord, LockStep } from '../../lock/record.ts';
@@ -84,12 +85,12 @@ export const contextForPreview = ({ procedure, context, planContext }: Run): Run
 };
 
 /** Gives a run that is still at its first step the `plannedState`, so that its later steps can be shown. */
-export const withPlannedState = (run: Run): Run => {
+export const withPlannedState = memoize((run: Run): Run => {
   if (run.at > 0) return run;
   const context = contextForPreview(run);
   const saved = plannedState(run.procedure, context);
   return { ...run, saved, context: context && { ...context, saved } };
-};
+});
 
 /** Returns the phase of each step for a resume at the index `at`. Earlier steps are done or skipped, as recorded. */
 const resumedPhases = (
