@@ -23,8 +23,12 @@ const sendsNothing = (run: Run, step: Step, context: CheckContext): boolean =>
   outcomeFromJob(run, step, context) !== null ||
   isAlreadyDone(step, { ...context, saved: run.saved });
 
-const servesStep = (given: ProbeOptions, run: Run, host: HostAddress, at: number, context: CheckContext) =>
-  readsAllOf(given, probeOptionsFor(allSteps(run), host, at, context));
+function servesStep(given: ProbeOptions, run: Run, host: HostAddress, at: number, context: CheckContext) {
+  const steps = allSteps(run);
+  // A step that a job has carried out is only verified.
+  const isVerifying = steps[at] !== undefined && outcomeFromJob(run, steps[at], context) !== null;
+  return readsAllOf(given, probeOptionsFor(steps, host, at, { view: context.view, isVerifying }));
+}
 
 /**
  * Whether the current step can do with what the previous one has read since `since`. A command gets new readings, unless

@@ -94,6 +94,9 @@ function needsOnlyFiles(steps: readonly Step[], host: HostAddress, at: number, i
 /** The extras that are whole only with the kernel modules of `ss`. */
 const READ_BY_SS: readonly ExtraFact[] = ['applications', 'starts'];
 
+/** The extras that only tell whether an action may begin, unless a postcondition asks for them. */
+const BEFORE_ACTION: readonly ExtraFact[] = ['starts', 'trial'];
+
 /**
  * Returns the extras to fetch from a host at the step with the index `at`: those of that step, and those that later
  * steps need early. The first step, the pre-check, fetches all extras, because it also tries the later steps.
@@ -122,9 +125,8 @@ export const probeOptionsFor = (
   if (isWorkedOn && view?.peers.some(({ id, state }) => id === host && state === 'stopped'))
     return { files: true, spare: true };
   const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
-  // A trial starts containers, and only tells whether an action may begin.
   const factNames = reads.flatMap(({ extraFacts = [], isUsedEarly }) =>
-    extraFacts.filter((name) => name !== 'trial' || isUsedEarly || !isVerifying),
+    extraFacts.filter((name) => !BEFORE_ACTION.includes(name) || isUsedEarly || !isVerifying),
   );
   const writes = [...new Set(reads.flatMap((read) => read.writes ?? []))];
   const units = [...new Set(reads.flatMap((read) => read.units ?? []))];
