@@ -5,8 +5,9 @@ import { FIELD_LINE } from './probe-fields.ts';
 
 /** The fields of each part that a host may leave out. */
 const PARTS: ReadonlyMap<string, readonly string[]> = new Map([
-  // The stamp is the run of Docker's daemon.
-  ['docker-version', ['docker', 'architecture']],
+  // The stamp of these two is the run of Docker's daemon.
+  ['docker-version', ['docker']],
+  ['architecture', ['architecture']],
   // The stamp is the dates of apt's lists, its settings and the installed packages.
   ['docker-update', ['docker-update']],
   // The stamp is the ids of the containers.

@@ -17,7 +17,7 @@ export type UpgradeFacts = {
   readonly scripts: Readonly<Partial<Record<ScriptPlace, Release>>>;
   /** Set if the installed script can't be run, as after a download without `chmod`. */
   readonly isNotExecutable?: true;
-  /** The CPU architecture of the host. */
+  /** The CPU architecture of the host. Only a reading that also has the extra `starts` asks for it. */
   readonly architecture: string | null;
   /** The architecture of each image of weave, by its `shortImageName`. */
   readonly images: ReadonlyMap<string, string> | null;

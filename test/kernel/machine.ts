@@ -22,7 +22,6 @@ export type Reading = { readonly facts: HostFacts; readonly loaded: readonly str
 const DOCKER = `#!/bin/sh
 case $* in
 'inspect '*' weave') printf '%s\\n' '{"Status":"running","ExitCode":0,"Pid":1} {"Name":"no"}' '- -H' '- tcp://127.0.0.1:12375' ;;
-version*Arch*) echo amd64 ;;
 version*) echo 20.10.24 1.12 1.41 ;;
 esac
 `;

@@ -298,7 +298,8 @@ export const installWeave = (options: InstallOptions) => {
     return [...withoutScript.map(scriptCanBeWritten), ...imageChecks];
   });
   const reads = [
-    ...readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'),
+    ...readsOn(hostAddresses(peers), 'upgrade'),
+    ...readsOn(hostAddresses(hosts), 'starts', 'upgrade'),
     ...hosts.map(({ address, weave }) => ({ host: address, writes: weave })),
   ];
   return {

@@ -62,9 +62,8 @@ export function whyNoContainer(fields: ProbeFields): Known<never> | null {
 export const docker = defineFact<Docker | 'podman'>({
   subject: 'docker',
   readWhen: 'always',
-  // The architecture is kept with the version, and `upgrade` reads it.
-  fields: allOf('docker podman architecture', keep),
-  example: ['docker 20.10.24 1.12 1.41', 'architecture amd64'],
+  fields: allOf('docker podman', keep),
+  example: ['docker 20.10.24 1.12 1.41'],
   read: (fields) => {
     if (fields.first('podman')) return knownFact('podman');
     const [, version, oldestApi, newestApi] =

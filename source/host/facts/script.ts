@@ -60,10 +60,10 @@ export const upgrade = defineFact({
   subject: 'script',
   readWhen: 'upgrade',
   fields: allOf(
-    'upgrade script-installed script-new script-old not-executable setting other-script image-for',
+    'upgrade script-installed script-new script-old not-executable setting other-script image-for architecture',
     drop,
   ),
-  example: ['upgrade yes', 'image-for amd64 weaveworks/weave:2.8.1'],
+  example: ['upgrade yes', 'image-for amd64 weaveworks/weave:2.8.1', 'architecture amd64'],
   read: (fields) => knownIfParsed(readUpgradeFacts(fields)),
 });
 

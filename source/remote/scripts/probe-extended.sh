@@ -37,7 +37,17 @@ emit_upgrade() {
   case $launcher in
   /*) if [ -e "$root$launcher" ] && [ ! "$root$launcher" -ef "$weave" ]; then emit other-script "$launcher"; fi ;;
   esac
-  if [ -n "$has_images" ]; then emit_image_architectures; fi
+  [ -n "$has_images" ] || return 0
+  emit_image_architectures
+  # A host that only supplies images need not run them.
+  if [ -n "$will_start" ]; then emit_architecture; fi
+}
+
+emit_architecture() {
+  reuse architecture "$daemon_stamp" && return
+  architecture=$(ask_docker version --format '{{.Server.Arch}}') || return
+  emit architecture "${architecture%%"$nl"*}"
+  emit_stamp architecture "$daemon_stamp"
 }
 
 emit_image_architectures() {

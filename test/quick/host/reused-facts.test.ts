@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { formatStamps, stampedParts, withReusedParts } from '../../../source/host/reused-facts.ts';
 
-const VERSION = '= docker 28.5.2 1.24 1.51\n= architecture amd64\n';
+const VERSION = '= docker 28.5.2 1.24 1.51\n';
 const kept = stampedParts(`= uid 0\n${VERSION}= stamp docker-version:boot-7\n= routes-known yes\n`);
 
 it('tells the host the stamp of what it has printed whole', () =>

@@ -208,10 +208,8 @@ export const hostScript = async (
     runningWeaver(host) && !isSpared ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
-    isSpared
-      ? ''
-      : is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
-        is('architecture', 'amd64'),
+    isSpared ? '' : is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`),
+    /starts.*upgrade/.test(questions[0] ?? '') && machine.dockerRuns ? is('architecture', 'amd64') : '',
     is('script-version', machine.scriptVersion),
     isWhole && machine.dockerRuns && (isDeep || !runningWeaver(host))
       ? flag('left-container', !!host.weaver) +

@@ -41,7 +41,7 @@ function openHost() {
     esac`,
     docker: `answer() { echo $1 >>{}/asked; grep . {}/$1; }
     case "$*" in
-      version*Arch*) grep . {}/architecture ;;
+      version*Arch*) answer architecture ;;
       version*) answer version ;;
       'image inspect'*) cat {}/image ;;
       *HostConfig.Dns*) answer servers ;;
@@ -67,9 +67,9 @@ function openHost() {
   const shell: RemoteShell = {
     read: async (command) => ({ kind: 'exited', code: 0, stderr: '', took: 1, ...host.run(command) }),
   };
-  const read = async (salt: string) => {
+  const read = async (salt: string, starts = true) => {
     const log = host.write('asked', '');
-    const command = readHostCommand(peer, salt, { upgrade: true, packages: true });
+    const command = readHostCommand(peer, salt, { upgrade: true, packages: true, starts });
     const reading = await readHost(shell, peer, command, systemClock);
     if (reading.kind !== 'facts') throw new Error(reading.why.text);
     const asked = [...new Set(readFileSync(log, 'utf8').match(/\w+/g))].toSorted();
@@ -93,22 +93,25 @@ const FIRST = {
   servers: ['172.17.0.1'],
   dockerUpdate: '29.0.1',
 };
+const ABOUT_DAEMON = ['architecture', 'version'] as const;
 const NEW_DOCKER = { version: '29.0.1 1.44 1.52' };
 const NEW_CANDIDATE = { policy: '  Installed: 28.5.2\n  Candidate: 29.3.0' };
 
 describe('the reading under the lock', needs('Linux'), () => {
   it("has the plan's facts without asking again, if nothing has changed", async () => {
     const { read } = openHost();
-    expect(await read('plan')).toEqual({ asked: ['policy', 'servers', 'version'], seen: FIRST });
+    expect(await read('plan')).toEqual({
+      asked: ['architecture', 'policy', 'servers', 'version'],
+      seen: FIRST,
+    });
     expect(await read('change')).toEqual({ asked: [], seen: FIRST });
   });
 
-  it('asks Docker again if it has told its version, but not its architecture', async () => {
-    const { change, read } = openHost();
-    change({ architecture: '' });
-    expect((await read('plan')).seen).toMatchObject({ docker: FIRST.docker, architecture: null });
-    change({ architecture: FIRST.architecture });
-    expect(await read('change')).toEqual({ asked: ['version'], seen: FIRST });
+  it('asks for the architecture only where weave is to start', async () => {
+    const { read } = openHost();
+    const seen = { ...FIRST, architecture: null };
+    expect(await read('plan', false)).toEqual({ asked: ['policy', 'servers', 'version'], seen });
+    expect(await read('change')).toEqual({ asked: ['architecture'], seen: FIRST });
   });
 
   it("notices another architecture under the same id, which containerd's image store allows", async () => {
@@ -118,57 +121,60 @@ describe('the reading under the lock', needs('Linux'), () => {
     expect((await read('change')).seen.image).toBe('arm64');
   });
 
-  it.each<[string, Answers, string, object]>([
+  it.each<[string, Answers, readonly string[], object]>([
     [
       'a new daemon of Docker',
       { ...NEW_DOCKER, daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=8' },
-      'version',
+      ABOUT_DAEMON,
       { docker: '29.0.1' },
     ],
-    ['a reboot', { ...NEW_DOCKER, 'boot-id': 'b2' }, 'version', { docker: '29.0.1' }],
+    ['a reboot', { ...NEW_DOCKER, 'boot-id': 'b2' }, ABOUT_DAEMON, { docker: '29.0.1' }],
     [
       'another daemon at the socket',
       { ...NEW_DOCKER, 'var/run/docker.sock': '' },
-      'version',
+      ABOUT_DAEMON,
       { docker: '29.0.1' },
     ],
     [
       'a container that was created anew',
       { listing: listed('222222222222'), servers: '222222222222 10.0.0.53,' },
-      'servers',
+      ['servers'],
       { servers: ['10.0.0.53'] },
     ],
     [
       'new package lists',
       { ...NEW_CANDIDATE, 'var/lib/apt/lists/docker_Packages': 'docker-ce 29.3' },
-      'policy',
+      ['policy'],
       { dockerUpdate: '29.3.0' },
     ],
     [
       'a new pin',
       { ...NEW_CANDIDATE, 'etc/apt/preferences.d/pin': '' },
-      'policy',
+      ['policy'],
       { dockerUpdate: '29.3.0' },
     ],
-  ])('notices %s', async (_, answers, question, news) => {
+  ])('notices %s', async (_, answers, asked, news) => {
     const { read, change } = openHost();
     await read('plan');
     change(answers);
-    expect(await read('change')).toEqual({ asked: [question], seen: { ...FIRST, ...news } });
+    expect(await read('change')).toEqual({ asked, seen: { ...FIRST, ...news } });
   });
 
   it("asks a Docker again that systemd doesn't run", async () => {
     const { read, change } = openHost();
     change({ daemon: 'LoadState=not-found' });
     await read('plan');
-    expect((await read('change')).asked).toEqual(['version']);
+    expect((await read('change')).asked).toEqual(ABOUT_DAEMON);
   });
 
-  it.each(['version', 'servers', 'policy'] as const)('asks again after `%s` has failed', async (question) => {
-    const { read, change } = openHost();
-    change({ [question]: '' });
-    await read('plan');
-    change({ [question]: ANSWERS[question] });
-    expect(await read('change')).toEqual({ asked: [question], seen: FIRST });
-  });
+  it.each([...ABOUT_DAEMON, 'servers', 'policy'] as const)(
+    'asks again after `%s` has failed',
+    async (question) => {
+      const { read, change } = openHost();
+      change({ [question]: '' });
+      await read('plan');
+      change({ [question]: ANSWERS[question] });
+      expect(await read('change')).toEqual({ asked: [question], seen: FIRST });
+    },
+  );
 });

@@ -7,18 +7,13 @@
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
 # empty, and $root is empty except in the demo.
 
-# Prints the version of Docker and of its API, its architecture, and whether it really is Podman.
+# Prints the version of Docker and of its API, and whether it really is Podman.
 emit_docker_version() {
   reuse docker-version "$daemon_stamp" && return
   if version=$(ask_docker version --format '{{.Server.Version}} {{.Server.MinAPIVersion}} {{.Server.APIVersion}}'); then
     emit docker "${version%%"$nl"*}"
-    stamp=
-    if architecture=$(ask_docker version --format '{{.Server.Arch}}'); then
-      emit architecture "${architecture%%"$nl"*}"
-      stamp=$daemon_stamp
-    fi
     # Docker never had the versions 2 to 9, which Podman has.
-    case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$stamp"; return ;; esac
+    case $version in 1.* | [1-9][0-9].*) emit_stamp docker-version "$daemon_stamp"; return ;; esac
   fi
   case $(exec 2>&1; $timeout docker --version; ask_docker version) in *[Pp]odman*) emit podman yes ;; esac
 }
