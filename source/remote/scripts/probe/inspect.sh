@@ -149,6 +149,6 @@ emit_for_change() {
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. The trial mostly waits for Docker, so it runs beside the
 # rest, but only once the containers are listed. The pipe keeps its output from landing in the middle of a long line.
 inspect() {
-  if wants trial; then emit_weave_trial | { emit_for_change "$@" </dev/null; cat; }
+  if wants trial; then emit_weave_trial 3>&1 | { emit_for_change "$@" </dev/null; cat; }
   else emit_for_change "$@"; fi
 }
