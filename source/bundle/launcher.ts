@@ -7,9 +7,9 @@ import { isAbsolute, join } from 'node:path';
 import { Script } from 'node:vm';
 import { readCodeCache, writeCodeCache } from './code-cache.ts';
 
-/** The time in ms by which a console has drawn its screens and logged in, so that the code for both is compiled. */
-const warmUpTime = 2000;
-/** The time in ms by which a large cluster is open. Comparing the code with the cache holds up everything for a moment. */
+/** A run that ends within so many ms has compiled too little to be worth a comparison with the cache. */
+const shortRunTime = 2000;
+/** The time in ms by which a large cluster or a plan is open. Saving the code holds up everything for a moment. */
 const settledTime = 15_000;
 
 // A Node that is too old lacks both. The program itself then tells the user.
@@ -36,7 +36,7 @@ const saveIfGrown = (): void => {
 };
 
 if (usesCache) {
-  setTimeout(saveIfGrown, cachedBytes === 0 ? warmUpTime : settledTime).unref();
-  process.on('exit', () => (cachedBytes === 0 || performance.now() > warmUpTime) && saveIfGrown());
+  setTimeout(saveIfGrown, settledTime).unref();
+  process.on('exit', () => (cachedBytes === 0 || performance.now() > shortRunTime) && saveIfGrown());
 }
 script.runInThisContext()(require, __filename, __dirname);

@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import { systemClock } from '../../disk/clock.ts';
 import type { ClusterProps, TerminalProps } from '../../ui/run.tsx';
 import type { Opening } from '../../ui/ui-state.ts';
@@ -8,6 +9,8 @@ import { print, stopSignals, type Terminal, wrapForTerminal } from './terminal.t
 
 /** Ends by this signal as if nobody had handled it, so that the parent process sees that. */
 const endBySignal = (signal: NodeJS.Signals): Promise<never> => {
+  // Node announces no exit by a signal, and the launcher saves its compiled code then.
+  process.emit('exit', 128 + constants.signals[signal]);
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
   return new Promise(() => {});

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { openJourney, walk } from '../../support/change/change-journey.ts';
@@ -68,6 +68,22 @@ describe('leaving', needs('Linux'), () => {
     if (code === 0) expect(demoFolders(folder)).toEqual([]);
     await expect.poll(() => processesWith(`TMPDIR=${folder}`)).toEqual([]);
     expect(demoFolders(folder)).toEqual([]);
+  });
+
+  it('a first console by a signal saves its compiled code', async () => {
+    const { path, remove } = temporaryFolder();
+    const args = ['demo', '--scenario', 'healthy', '--peers', '1'];
+    const screen = openScreen(args, { columns: 100, rows: 30 }, { XDG_CACHE_HOME: path });
+    onTestFinished(() => {
+      screen.kill();
+      remove();
+    });
+    await screen.until(/demo-healthy/);
+    screen.kill('SIGHUP');
+    expect(await screen.ended).toBe(129);
+    expect(readFileSync(globSync(`${path}/weave-console/code-*`)[0] ?? '').includes('runUntilQuit')).toBe(
+      true,
+    );
   });
 
   it('a change in the demo asks first, then says where the change stands', async () => {
