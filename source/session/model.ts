@@ -3,6 +3,7 @@ import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { ViewChange } from '../findings/timeline/view-change.ts';
+import type { HistoryPart } from '../host/history.ts';
 import type { Sighting } from '../host/identity-record.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RetryOptions } from '../ports.ts';
@@ -57,10 +58,10 @@ export interface Session {
    */
   postponeReadings(): () => void;
   /**
-   * Leaves the journals of systemd and weave unread until the returned function is called. They cost a host as much as a
-   * reading, and only the dashboard and the timeline show them. The audit logs are still read.
+   * Leaves these parts of the hosts' histories unread until the returned function is called. The journals cost a host as
+   * much as a reading, and no check needs any part.
    */
-  pauseJournals(): () => void;
+  pauseHistories(parts: readonly HistoryPart[]): () => void;
   /**
    * Polls these hosts as often as members, until the returned function is called. Meanwhile every poll fetches weave's
    * report, instead of a summary that only confirms the last one.

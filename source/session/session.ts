@@ -5,6 +5,7 @@ import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { currentNaming } from '../cluster/describe/naming.ts';
 import { waitFactor } from '../cluster/slow-hosts.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
+import type { HistoryPart } from '../host/history.ts';
 import type { HostEvent } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { wasRead, wasReadSince } from '../host/peer-state.ts';
@@ -103,8 +104,8 @@ export const openSession = (parts: SessionParts): Session => {
   let traffic = parts.loadTraffic?.(inventory) ?? parts.lastTraffic ?? undefined;
   let trafficLoadedAt = clock.now();
   let isStopped = false;
-  /** Has one entry for each call of `pauseJournals` that is still in effect. */
-  const journalPauses = new Set<symbol>();
+  /** Has one entry for each call of `pauseHistories` that is still in effect. */
+  const historyPauses = new Map<symbol, readonly HistoryPart[]>();
   /** The lock's last known state, and how often it has changed. Each time, the hosts' audit logs are read again. */
   const lock = { state: null as string | null, changes: 0 };
   const pollers = new Map<HostAddress, HostPoller>();
@@ -163,7 +164,7 @@ export const openSession = (parts: SessionParts): Session => {
     polling.pollNow(view.peers.map(({ id }) => id).filter((id) => isSpare(previous, id)));
     // Histories wait until the first readings are in, so that they don't delay the dashboard.
     if (store.isSettled(view) && parts.history?.isWanted())
-      histories?.update(view, lock.changes, { onlyAudit: journalPauses.size > 0 });
+      histories?.update(view, lock.changes, [...historyPauses.values()].flat());
   };
 
   const onEvent = (event: HostEvent): void => {
@@ -207,10 +208,10 @@ export const openSession = (parts: SessionParts): Session => {
     },
     pollFast: polling.pollFast,
     postponeReadings: () => polling.postponeReadings(waitFactor(snapshot().view)),
-    pauseJournals: () => {
+    pauseHistories: (paused) => {
       const pause = Symbol();
-      journalPauses.add(pause);
-      return () => void journalPauses.delete(pause);
+      historyPauses.set(pause, paused);
+      return () => void historyPauses.delete(pause);
     },
     pollForChange: polling.pollForChange,
     readAgain: async (ids) => {

@@ -20,6 +20,7 @@ import { useKeys } from './hooks/use-keys.ts';
 import { useLatest } from './hooks/use-latest.ts';
 import { useLoginQuestions } from './hooks/use-login-questions.ts';
 import { type OpeningSources, useOpening } from './hooks/use-opening.ts';
+import { usePausedHistories } from './hooks/use-paused-histories.ts';
 import { useSuspend } from './hooks/use-suspend.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { pendingQuestionKey } from './keys/pending-question.ts';
@@ -212,8 +213,7 @@ export function App(props: AppProps) {
   useLoginQuestions(ui, at, questions);
   // The prime screen shows live progress, so the hosts are polled faster while it is open.
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
-  // The hosts' journals are costly to read, and the screen of a plan or change has no timeline.
-  useEffect(() => (baseScreen === 'change' ? session.pauseJournals() : undefined), [session, baseScreen]);
+  usePausedHistories(session, baseScreen === 'change', changeSnapshot(maintenance.state)?.run);
   useOpening(ui, props);
   useFollowChange(ui, at, changeSnapshot(maintenance.state));
   const { singleKey, refuseSeveral } = useKeys(ui);

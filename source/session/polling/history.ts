@@ -88,7 +88,7 @@ const partKeys = (
 
 /**
  * Keeps the histories of the members up to date: it reads each once, and later only the parts that have changed. Call
- * `update` with each new view, and with how often the lock has changed hands. With `onlyAudit`, the other parts wait.
+ * `update` with each new view, and with how often the lock has changed hands. The `paused` parts wait.
  * `emit` gets the parts that were read.
  */
 export const watchHistories = (
@@ -106,10 +106,10 @@ export const watchHistories = (
   const withAuditTime = (history: HostHistory): HostHistory =>
     history.changes ? { ...history, auditReadAt: clock.wall() } : history;
 
-  const refresh = (host: HostState, reading: FactsReading, current: PartKeys, onlyAudit?: boolean): void => {
+  const refresh = (host: HostState, reading: FactsReading, current: Partial<PartKeys>): void => {
     const id = host.peer.address;
     const before = lastRequests.get(id);
-    const keys = onlyAudit ? { ...before?.keys, changes: current.changes } : current;
+    const keys = { ...before?.keys, ...current };
     const parts = historyParts.filter((part) => keys[part] !== before?.keys?.[part]);
     if (parts.length === 0 || clock.now() < (before?.notBefore ?? 0)) return;
     const request: LastRequest = { keys, notBefore: Number.POSITIVE_INFINITY };
@@ -135,11 +135,7 @@ export const watchHistories = (
   };
 
   return {
-    update: (
-      { peers }: ClusterView,
-      lockChanges: number,
-      { onlyAudit }: { readonly onlyAudit?: boolean } = {},
-    ): void => {
+    update: ({ peers }: ClusterView, lockChanges: number, paused: readonly HistoryPart[] = []): void => {
       let hostsWithLog = 0;
       for (const { id, host } of peers) {
         const reading = currentReading(host);
@@ -151,7 +147,9 @@ export const watchHistories = (
         const isLogUnreadable = host.history?.changes?.known === false;
         updateAuditKey(id, isLogUnreadable ? null : hostsWithLog, lockChanges);
         if (!isLogUnreadable) hostsWithLog += 1;
-        refresh(host, reading, partKeys(host, reading, auditKeys.get(id)), onlyAudit);
+        const keys = partKeys(host, reading, auditKeys.get(id));
+        const wanted = historyParts.filter((part) => !paused.includes(part));
+        refresh(host, reading, Object.fromEntries(wanted.map((part) => [part, keys[part]])));
       }
     },
     stop: (): void => {

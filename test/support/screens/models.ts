@@ -107,7 +107,7 @@ export function sampleSession(first: Model): Session & {
     },
     pollFast: () => () => {},
     postponeReadings: () => () => {},
-    pauseJournals: () => () => {},
+    pauseHistories: () => () => {},
     pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { buildView } from '../../../../source/cluster/build-view.ts';
+import { type HistoryPart, historyParts } from '../../../../source/host/history.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import { commandLine } from '../../../../source/remote/command.ts';
@@ -16,7 +17,7 @@ type Later = {
   facts?: Partial<HostFacts>;
   host?: Partial<HostState>;
   lock?: number;
-  onlyAudit?: boolean;
+  paused?: readonly HistoryPart[];
 };
 
 /** Returns what is read at the last of these moments, as `HOST PARTS`. */
@@ -40,7 +41,7 @@ const readsAt = async (moments: readonly Later[], problem?: string): Promise<rea
       reading: facts({ machineId: known(`m${at}`), ...(at === 1 && moment.facts) }),
       ...(at === 1 && moment.host),
     }));
-    histories.update(buildView('c', hosts, { now }), moment.lock ?? 0, moment);
+    histories.update(buildView('c', hosts, { now }), moment.lock ?? 0, moment.paused);
     await new Promise(setImmediate);
   }
   return reads;
@@ -57,13 +58,22 @@ it.each<readonly [string, readonly Later[], readonly string[]]>([
   ['five audit logs when the lock changes', [{ lock: 1 }], [1, 2, 3, 4, 5].map((host) => `${host} changes`)],
   [
     'only audit logs while the journals are paused',
-    [{ facts: restarted, lock: 1, onlyAudit: true }],
+    [{ facts: restarted, lock: 1, paused: ['past', 'unit'] }],
     [1, 2, 3, 4, 5].map((host) => `${host} changes`),
   ],
   [
     'the unit once that pause is over',
-    [{ facts: restarted, onlyAudit: true }, { facts: restarted }],
+    [{ facts: restarted, paused: ['past', 'unit'] }, { facts: restarted }],
     ['2 unit'],
+  ],
+  ['nothing while all parts are paused', [{ facts: restarted, lock: 1, paused: historyParts }], []],
+  [
+    'the audit logs that came due during that pause',
+    [
+      { lock: 1, paused: historyParts },
+      { lock: 1, paused: ['past', 'unit'] },
+    ],
+    [1, 2, 3, 4, 5].map((host) => `${host} changes`),
   ],
   ['one audit log each minute', [{ after: 60_000 }], ['1 changes']],
   ['no host twice in a second', [{ after: 1000, facts: restarted }], []],
