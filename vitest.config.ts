@@ -54,6 +54,8 @@ export default defineConfig({
   ],
   test: {
     reporters: ['default', skipReporter, failureReporter],
+    // CI ends with the message of each failure, which by default has only 40 characters of a value.
+    chaiConfig: { truncateThreshold: 300 },
     // No code is hot for long enough to repay V8's last compiler tier.
     execArgv: ['--no-turbofan'],
     exclude: isSample ? [testsIn('**/full')] : [],

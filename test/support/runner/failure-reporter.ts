@@ -16,5 +16,5 @@ export const failureReporter: Reporter = {
 function note(where: string, [error]: readonly { readonly message: string }[] = []): void {
   const { FAILED_TESTS } = process.env;
   if (FAILED_TESTS && error)
-    appendFileSync(FAILED_TESTS, `${where}: ${error.message.replace(/\s+/g, ' ').slice(0, 300)}\n`);
+    appendFileSync(FAILED_TESTS, `${where}: ${error.message.replace(/\s+/g, ' ').slice(0, 700)}\n`);
 }
