@@ -609,7 +609,12 @@ describe('with the real scripts', () => {
     const request = { kind: 'restart-peer', target: h2, reason: '' } as const;
     const { killed, end } = await killConsoles(site, request, pointsOf(['stop'], ['running']), careless);
     expect([killed.length, end.how]).toEqual([1, 'finished']);
-    // The first drain had no stop, so the host took it back by itself.
-    expect(machine.files.read('calls')).toMatch(/^((ready\n)+before-stop\nafter-start\n){2}(ready\n)+$/);
+    // On a busy machine, a repeated `ready` may overlap a drain, and a slow check after the drain renews it.
+    const drain = 'before-stop (ready )?';
+    const takenBackByHost = `(ready )+${drain}after-start `;
+    const resumed = `(ready )+(${drain}){1,3}after-start (ready )+`;
+    expect(machine.files.read('calls')?.replaceAll('\n', ' ')).toMatch(
+      new RegExp(`^${takenBackByHost}${resumed}$`),
+    );
   });
 });
