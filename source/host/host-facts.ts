@@ -97,6 +97,15 @@ export type UnitFile = {
   readonly unread: boolean | null;
 };
 
+/** Where a file is stored. */
+export type FileOrigin = {
+  /** Whether it lies outside the host's own root file system, where other hosts may reach it. */
+  readonly isMounted: boolean;
+  readonly inode: string;
+  /** When its inode last changed, to the nanosecond if the file system keeps that. */
+  readonly changedAt: string;
+};
+
 /** The raw facts about how a host starts weave. `analyzeStartup` interprets them. */
 export type Setup = {
   /** Set if weave runs in a way that no change can work with. */
@@ -135,6 +144,10 @@ export type Setup = {
   // The fields below are read only for a change.
   /** The backups and drafts that changes have left beside the unit and its files. */
   readonly backups?: readonly string[];
+  /** Where the unit and its files are stored, by their paths with symbolic links resolved. */
+  readonly origins?: ReadonlyMap<string, FileOrigin>;
+  /** The path of the unit with symbolic links resolved. */
+  readonly unitTarget?: string;
   /** Drop-ins, and the files of systemd and the backups that the change asked for. */
   readonly unitFiles: readonly FileState[];
   /** Whether each path and unit that the change asked for is there. */

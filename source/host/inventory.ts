@@ -85,6 +85,8 @@ export type HostLayout = {
   readonly callVariables?: Readonly<Record<string, string>>;
   /** Whether systemd starts the unit again when weave ends. */
   readonly isRestarted?: boolean;
+  /** Set for a host that is to join a cluster, and so has no part yet in what its members have in common. */
+  readonly isJoining?: true;
   /** Programs, files and units without which the unit fails. */
   readonly needs: readonly string[];
 };

@@ -127,3 +127,9 @@ export function migrateRecord(record: LockRecord): LockRecord {
   for (const convert of CONVERSIONS) step = { ...step, ...convert({ ...record, step }) };
   return { ...record, target, step };
 }
+
+/** 0.11.0 edited the file with the list first, in a step of its own. That edit is now the last, and is made anew. */
+export const migrateStepId = (record: LockRecord): LockRecord =>
+  record.step?.id === 'retire-lines-1'
+    ? { ...record, step: { ...record.step, id: 'retire-lines-2', sent: 'earlier' } }
+    : record;

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { unpackHookLists } from './hook-lists.ts';
-import { migrateRecord, oldRecordSchema } from './migrate.ts';
+import { migrateRecord, migrateStepId, oldRecordSchema } from './migrate.ts';
 import { cleanText, type LockRecord, RECORD_SCHEMA, recordSchema } from './record.ts';
 
 /** The result of parsing a lock file. `isNewer`: it has a later format, so it is never replaced. */
@@ -49,5 +49,5 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
   const packed = withPackedHooks.safeParse(value);
   if (!packed.success) return broken('its field packedHooks does not fit');
   const record = unpacked(read.data, packed.data);
-  return { kind: 'record', record: isCurrent ? record : migrateRecord(record) };
+  return { kind: 'record', record: migrateStepId(isCurrent ? record : migrateRecord(record)) };
 };

@@ -5,7 +5,6 @@ import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { quote, requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
-import { typedPath } from './typed-line.ts';
 import { unitName } from './unit.ts';
 import { requireChangeId } from './weave.ts';
 
@@ -15,9 +14,9 @@ export const fileUnchangedCodes: readonly number[] = [65];
 const EDIT_TIMEOUT_MS = 60_000;
 
 /** Builds a command that edits a file. `base` is the sha256 that the file must still have, or `missing`. */
-const editCommand = (name: string, script: string, args: readonly string[], base: string, text?: Secret) => {
-  // The script reads a line with the checksum, then, for a new text, a line with its size in bytes and the text.
-  const content = text ? `${encodeLossless(text.reveal()).length}\n${text.reveal()}` : '';
+const editCommand = (name: string, script: string, args: readonly string[], base: string, text: Secret) => {
+  // The script reads a line with the checksum, a line with the size in bytes, and the text.
+  const content = `${encodeLossless(text.reveal()).length}\n${text.reveal()}`;
   const checksum = requireMatch(base, /^(?:[0-9a-f]{64}|missing)$/, 'a sha256');
   const input = new Secret(`${checksum}\n${content}`);
   return changes(name, script, args, EDIT_TIMEOUT_MS, { input });
@@ -51,17 +50,9 @@ export const writeEnvironmentFile = (
     text,
   );
 
-/**
- * Builds the command that deletes the environment file of a removed host, if its sha256 is still `base`, and the backups
- * beside it and beside the `others`. With `missing` as `base`, it deletes only the backups.
- */
-export const retireEnvironmentFile = (
-  host: Pick<HostConfig, 'environmentFile' | 'layout'>,
-  base: string,
-  others: readonly string[] = [],
-): Command<'changes'> => ({
-  ...editCommand('retire-environment', scripts.fileRetire, [host.environmentFile, ...others], base),
-  ...(base !== 'missing' && { says: `rm ${typedPath(host, host.environmentFile)}` }),
+/** Builds the command that deletes all backups of these files. */
+export const deleteBackups = (paths: readonly string[]): Command<'changes'> => ({
+  ...changes('delete-backups', scripts.fileDeleteBackups, paths, EDIT_TIMEOUT_MS),
   does: "The backups of weave's unit and files (*.weave-console-*) are deleted.",
 });
 

@@ -3,8 +3,8 @@ import connectionInside from './scripts/connection/inside.sh' with { type: 'text
 import connection from './scripts/connection.sh' with { type: 'text' };
 import tombstoneAdd from './scripts/files/add-tombstone.sh' with { type: 'text' };
 import fileCloseBackups from './scripts/files/close-backups.sh' with { type: 'text' };
+import fileDeleteBackups from './scripts/files/delete-backups.sh' with { type: 'text' };
 import tombstoneRemove from './scripts/files/remove-tombstones.sh' with { type: 'text' };
-import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
 import fileWrite from './scripts/files/write.sh' with { type: 'text' };
 import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
@@ -89,6 +89,7 @@ import probeImages from './scripts/probe/images.sh' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeKernel from './scripts/probe/kernel.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
+import probeOriginsAwk from './scripts/probe/origins.awk' with { type: 'text' };
 import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
 import probePorts from './scripts/probe/ports.sh' with { type: 'text' };
 import probeReadOnlyAwk from './scripts/probe/read-only.awk' with { type: 'text' };
@@ -220,6 +221,7 @@ const includes = {
   'probe/read-only.awk': probeReadOnlyAwk,
   'probe/redact.awk': probeRedactAwk,
   'probe/reuse.sh': probeReuse,
+  'probe/origins.awk': probeOriginsAwk,
   'probe/rules.sh': probeRules,
   'probe/scrub.awk': probeScrubAwk,
   'probe/start-commands.awk': probeStartCommandsAwk,
@@ -247,7 +249,7 @@ export const scripts = {
   bridgeMtu: assemble(bridgeMtu),
   connection: assemble(connection),
   fileCloseBackups: assemble(fileCloseBackups),
-  fileRetire: assemble(fileRetire),
+  fileDeleteBackups: assemble(fileDeleteBackups),
   fileWrite: assemble(fileWrite),
   history: assemble(history),
   hooksAfterStart: assemble(hooksAfterStart),

@@ -98,6 +98,6 @@ export const setupFields = (argumentVariables: readonly string[]): Disguises => 
   // The text is `KIND /PATH`.
   file: (text, { alias }) => text.replace(/\/.*/, alias),
   ...allOf('root-folder script-path docker-path other-unit other-starter has container-launch', drop),
-  ...allOf('file-path file-mode file-writable file-digest file-content backup', drop),
-  ...allOf('unit-path unit-mode unit-reload unit-file-digest unit-content', drop),
+  ...allOf('file-path file-mode file-writable file-digest file-content file-origin backup', drop),
+  ...allOf('unit-path unit-target unit-mode unit-reload unit-file-digest unit-content', drop),
 });

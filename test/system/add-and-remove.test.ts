@@ -70,7 +70,7 @@ const changes = [
       `${h2} weave reset`,
       ...[h1, h3].map((address) => `${address} weave forget ${h2}`),
     ],
-    already: ['retire-lines-1', 'retire-lines-2'],
+    already: ['retire-lines-2'],
     journal: {
       preflight: checked,
       traffic: checked,
@@ -78,9 +78,9 @@ const changes = [
       reset: ran,
       ...onEach('list', [h1, h3]),
       ...onEach('forget', [h1, h3]),
-      'retire-lines-1': 'arrived, already',
       'retire-lines-2': 'arrived, already',
       'retire-file': ran,
+      'retire-backups': ran,
       summary: checked,
     },
     fenced: [
@@ -88,7 +88,8 @@ const changes = [
       ...['write-environment', 'weave-forget'].flatMap((command) =>
         [h1, h3].map((address) => `${address} ${command}`),
       ),
-      `${h2} retire-environment`,
+      `${h2} write-environment`,
+      `${h2} delete-backups`,
     ],
   },
 ] as const;

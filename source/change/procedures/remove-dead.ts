@@ -1,7 +1,9 @@
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { isReset } from '../../host/peer-state.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
@@ -13,7 +15,7 @@ import { removalState } from '../saved-state.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { retireFilesSteps } from '../steps/retire.ts';
+import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import {
   addTombstoneStep,
   allPeersKnown,
@@ -46,15 +48,19 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         ? undefined
         : msg`${dead.reminder} To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
     steps: (saved) => [
-      preCheck({
-        why: msg`Nobody may see ${hostRef(id)} any more, and all other peers must agree on its addresses.`,
-        preconditions: dead.preconditions,
-        expects: { hosts: ids, answer: 'weave' },
-        saveState: (context) => ({
-          ...dead.saveState(context),
-          ...savePeerListWithout(context, ids, id),
+      beforeRetiring(
+        plan,
+        preCheck({
+          why: msg`Nobody may see ${hostRef(id)} any more, and all other peers must agree on its addresses.`,
+          preconditions: dead.preconditions,
+          expects: { hosts: ids, answer: 'weave' },
+          saveState: (context) => ({
+            ...dead.saveState(context),
+            ...savePeerListWithout(context, ids, id),
+          }),
         }),
-      }),
+        (context) => isReset(lookUpHost(context, id)),
+      ),
       ...dead.steps(saved),
       ...unlistSteps(plan, saved),
       ...forgetSteps(plan, saved),

@@ -15,7 +15,7 @@ import { describeAftermath } from '../steps/aftermath.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { retireFilesSteps } from '../steps/retire.ts';
+import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 
@@ -28,11 +28,14 @@ function lastPeerChecklist(plan: TargetedInput): Checklist {
     about: ['This ends the cluster.'],
     afterwards: () => 'The cluster is retired. Take it out of your config and your monitoring.',
     steps: (saved) => [
-      preCheck({
-        why: msg`No other peer may depend on ${hostRef(id)}.`,
-        preconditions: [...leave.handoverChecks, ...leave.hostChecks],
-        saveState: leave.saveState,
-      }),
+      beforeRetiring(
+        plan,
+        preCheck({
+          why: msg`No other peer may depend on ${hostRef(id)}.`,
+          preconditions: [...leave.handoverChecks, ...leave.hostChecks],
+          saveState: leave.saveState,
+        }),
+      ),
       leave.turn(saved),
       ...retireFilesSteps(plan),
       finalCheck({ preconditions: [weaveFullyRemoved(id), unitDisabled(id)] }),
@@ -53,23 +56,26 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     title: msg`Remove ${hostRef(id)}`,
     afterwards: describeAftermath,
     steps: (saved) => [
-      preCheck({
-        why: msg`The other peers must be able to take over the addresses of ${hostRef(id)}.`,
-        preconditions: [
-          ...leave.handoverChecks,
-          ...warnOfAbsentPeers(others),
-          ...clusterHealthy([...others, id]),
-          peersComeFromFile(others),
-          peerListsComplete(others, { leaving: id }),
-          allPeerListsEditable(others),
-          ...leave.hostChecks,
-        ],
-        expects: { hosts: others, answer: 'weave' },
-        saveState: (context) => ({
-          ...savePeerListWithout(context, others, id),
-          ...leave.saveState(context),
+      beforeRetiring(
+        plan,
+        preCheck({
+          why: msg`The other peers must be able to take over the addresses of ${hostRef(id)}.`,
+          preconditions: [
+            ...leave.handoverChecks,
+            ...warnOfAbsentPeers(others),
+            ...clusterHealthy([...others, id]),
+            peersComeFromFile(others),
+            peerListsComplete(others, { leaving: id }),
+            allPeerListsEditable(others),
+            ...leave.hostChecks,
+          ],
+          expects: { hosts: others, answer: 'weave' },
+          saveState: (context) => ({
+            ...savePeerListWithout(context, others, id),
+            ...leave.saveState(context),
+          }),
         }),
-      }),
+      ),
       leave.turn(saved),
       ...unlistSteps(plan, saved),
       ...tidyUp(forgetSteps(plan, saved), retireFilesSteps(plan)),

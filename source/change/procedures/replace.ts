@@ -1,5 +1,6 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import { checkOfHost } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { canHandOverAddresses, runsForHandover } from '../checks/network/links.ts';
 import { type Checklist, defineProcedure, type TargetedInput } from '../procedure.ts';
@@ -7,9 +8,10 @@ import { describeAftermath } from '../steps/aftermath.ts';
 import { preCheck } from '../steps/builders.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
+import { shownAfter } from '../steps/look-ahead.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { retireFilesSteps } from '../steps/retire.ts';
+import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { replaceParams } from './params/peer-name.ts';
@@ -42,26 +44,36 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     wayBack: newHost ? { kind: 'remove-peer', target: newHost, before: 'disable' } : undefined,
     afterwards: describeAftermath,
     steps: (saved) => [
-      preCheck({
-        why: msg`The cluster must be healthy, ${hostRef(newHost)} clean and reachable, and ${hostRef(oldHost)} able to leave.`,
-        preconditions: [
-          runsForHandover(oldHost),
-          // The only peer of a cluster hands its addresses over to the new one.
-          ...(others.length > 0 ? [canHandOverAddresses(oldHost, hostAddresses(others))] : []),
-          ...join.clusterChecks,
-          ...join.hostChecks,
-          ...leave.hostChecks.map((hostCheck) => checkOfHost(oldHost, hostCheck)),
-        ],
-        expects: join.expects,
-        saveState: (context) => ({ ...join.saveState(context), ...leave.saveState(context) }),
-      }),
+      beforeRetiring(
+        plan,
+        preCheck({
+          why: msg`The cluster must be healthy, ${hostRef(newHost)} clean and reachable, and ${hostRef(oldHost)} able to leave.`,
+          preconditions: [
+            runsForHandover(oldHost),
+            // The only peer of a cluster hands its addresses over to the new one.
+            ...(others.length > 0 ? [canHandOverAddresses(oldHost, hostAddresses(others))] : []),
+            ...join.clusterChecks,
+            ...join.hostChecks,
+            ...leave.hostChecks.map((hostCheck) => checkOfHost(oldHost, hostCheck)),
+          ],
+          expects: join.expects,
+          saveState: (context) => ({ ...join.saveState(context), ...leave.saveState(context) }),
+        }),
+      ),
       ...join.configure(saved),
       // How the new peer connects to the old one is known only once it runs.
       ...join.start(saved, {
         saveState: (context) => captureConnectTargets(context, oldHost, hostAddresses(remaining)),
       }),
       leave.turn(saved, [oldHost, ...hostAddresses(newHosts)]),
-      ...unlistSteps(afterJoin, saved),
+      // The new host lists the old one until now.
+      ...unlistSteps(afterJoin, saved).map((step) =>
+        shownAfter(
+          step,
+          join.configure(saved),
+          (context) => lookUpHost(context, step.on ?? '').container?.status === 'absent',
+        ),
+      ),
       ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), retireFilesSteps(plan)),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),
     ],

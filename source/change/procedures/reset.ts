@@ -58,7 +58,7 @@ import {
   wipeStep,
 } from '../steps/reset.ts';
 import { stopStep } from '../steps/restart.ts';
-import { retireFilesSteps } from '../steps/retire.ts';
+import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses, type Step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
@@ -193,7 +193,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   return {
     title: msg`Reset stale peer ${hostRef(id)}`,
     steps: (saved) => [
-      resetPreCheck(target, resetTarget),
+      member ? resetPreCheck(target, resetTarget) : beforeRetiring(plan, resetPreCheck(target, resetTarget)),
       member ? { stop, work: [wipe(saved)], start } : { stop, work: [disable, wipe(saved)] },
       ...(member ? [] : retireFilesSteps(plan)),
       ...otherHosts.map((peer) => removeTombstonesStep(peer, id)),

@@ -180,7 +180,9 @@ const copyChecks = (join: Join, host: HostConfig): readonly Check[] => {
 export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: JoinRequest) => {
   // The new hosts get the same paths as a member that has a unit.
   const memberWithUnit = members.find(({ layout }) => layout?.hasUnit);
-  const hosts = newHosts.map((host) => withLayoutOf(host, memberWithUnit));
+  const hosts = newHosts
+    .map((host) => withLayoutOf(host, memberWithUnit))
+    .map((host): HostConfig => ({ ...host, layout: host.layout && { ...host.layout, isJoining: true } }));
   const memberIds = hostAddresses(members);
   const newIds = hostAddresses(hosts);
   const finalIds = [...memberIds, ...newIds].filter((id) => id !== leaving);

@@ -31,7 +31,6 @@ import { commandAction } from './action.ts';
 import { captureDependence, withOrphanedNamesCheck } from './aftermath.ts';
 import { finalCheck, step, waitUpTo } from './builders.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import { warnOfForeignPassword } from './retire.ts';
 import type { Turn } from './turn.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
@@ -116,7 +115,6 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     /** The checks that weave can be reset on its host. */
     hostChecks: [
       ...canRunAsRoot(id),
-      warnOfForeignPassword(id),
       ...[...willReset(id), warnIfNoUnit(id), warnOfContainersAtReset(id)].map(unlessReset),
     ],
     /** Returns the saved state about the peer, which can't be read after its reset. */

@@ -191,6 +191,30 @@ export const tryAhead = memoize(({ steps, context: initialContext }: PlannedStep
   };
 });
 
+/**
+ * Returns a step that edits a file again. While `isPending` says that the `earlier` steps have yet to write it, its diff
+ * is that from their result, so that a plan shows it.
+ */
+export function shownAfter(
+  step: Step,
+  earlier: readonly Step[],
+  isPending: (context: CheckContext) => boolean,
+): Step {
+  const action = commandOf(step);
+  const { file } = action ?? {};
+  if (!action || !file) return step;
+  const edits = earlier.filter(({ on }) => on === step.on);
+  const after = memoize((context: CheckContext) =>
+    edits.reduce((before, edit) => {
+      const { id, facts } = lookUpHost(before, edit.on ?? UNKNOWN_HOST);
+      const next = facts && commandOf(edit)?.predict?.(facts, before);
+      return next ? withPredictedFacts(before, new Map([[id, next]])) : before;
+    }, context),
+  );
+  const diff = (context: CheckContext) => file.diff?.(isPending(context) ? after(context) : context) ?? null;
+  return edits.length === 0 ? step : { ...step, action: { ...action, file: { ...file, diff } } };
+}
+
 /** A function that plans the steps after the pre-check from the current state of the cluster. */
 export type StepPlanner = (context: CheckContext) => PlannedSteps;
 

@@ -78,14 +78,14 @@ export const configureNewHostSteps = (
 
 /** Returns the checks that weave starts with the files of a configured host, and joins the `peers`. */
 export const newHostStarts = (
-  { host: { address: id }, source }: NewHost,
+  { host, host: { address: id }, source }: NewHost,
   peers: readonly HostAddress[],
 ): readonly Check[] => [
   listsOtherPeers(id, peers),
   unitLoaded(id),
   unitCanBeEnabled(id),
   unitReadsPeerList(id),
-  launchesLikeSource(source, id),
+  launchesLikeSource(source, host),
   ...willStillStart(id),
   startsWithSameRange(id),
 ];

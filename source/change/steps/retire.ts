@@ -1,16 +1,23 @@
+import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
-import { redactEnvironmentFile } from '../../host/files/redaction.ts';
+import { fileItems } from '../../host/files/environment-file.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
-import type { FileState, HostFacts } from '../../host/host-facts.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { withEnvironmentFile } from '../../host/predicted-facts.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
-import { isOnlyWeaves, retiredEnvironmentText, retiredUnitText } from '../../host/startup/retired-files.ts';
+import { hasPassword, retiredEnvironmentText, retiredUnitText } from '../../host/startup/retired-files.ts';
 import { nextPassword } from '../../host/startup/settings-edit.ts';
-import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
-import { fileUnchangedCodes, retireEnvironmentFile } from '../../remote/edit-file.ts';
+import { analyzeStartup } from '../../host/startup/startup.ts';
+import {
+  filesWithOwnBackups,
+  isBackupOf,
+  isSameFile,
+  type StoredFile,
+  storedFiles,
+} from '../../host/startup/stored-files.ts';
+import { deleteBackups } from '../../remote/edit-file.ts';
 import {
   type Check,
   type CheckContext,
@@ -22,153 +29,205 @@ import {
 import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
-import { inconclusive, warn } from '../checks/result.ts';
+import { type CheckIssue, inconclusive, warn } from '../checks/result.ts';
+import { lockHeldOn } from '../checks/service/service.ts';
 import type { TargetedInput } from '../procedure.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { type CommandAction, commandAction } from './action.ts';
-import { step } from './builders.ts';
+import { alsoChecking, alsoSaving, step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
-import type { Step, StepFields } from './step.ts';
+import { hostAddresses, type Step, type StepFields } from './step.ts';
 import { undoByHand } from './undo.ts';
 import { unitFileEdit } from './unit.ts';
 
-// The steps that leave a removed host without the list of peers and without the password. Files that have other lines
-// too are edited. The last step deletes the file that has only weave's, and all backups, also those of these edits.
+// The steps that take the list of peers and the password out of the files of a removed host. They leave alone a file
+// that a member also reads. The last step deletes the backups, also those of these edits.
 
-/** An edit of one file. `stays` says whether the file needs none, and is null if it could not be read. */
-type Edit = {
-  readonly path: string;
-  readonly action: CommandAction;
-  readonly stays: (context: CheckContext) => boolean | null;
-};
+/** The leaving host, and the hosts that are members after it has left. */
+type Retirement = Pick<TargetedInput, 'id' | 'target' | 'others' | 'newHosts'>;
 
-const isDeleted = (facts: HostFacts, file: FileState): boolean =>
-  file.name === facts.file.name && isOnlyWeaves(facts, file);
+const membersOf = ({ others, newHosts }: Retirement) => [...new Set(hostAddresses([...others, ...newHosts]))];
 
-function environmentEdit({ id: runId, target }: TargetedInput, path: string): Edit {
-  const fileOf = (context: CheckContext) => findFile(lookUpHost(context, target.address).facts, path);
-  const { action, diff } = environmentFileEdit(runId, target, {
-    path,
-    text: (context) => {
-      const [{ facts }, file] = [lookUpHost(context, target.address), fileOf(context)];
-      if (!facts || !file) return null;
-      if (file.state === 'missing' || isDeleted(facts, file)) return file.content?.reveal() ?? '';
-      return retiredEnvironmentText(facts, file);
-    },
+/** The pre-check decides which files are shared. After an edit, a network file system shows hosts different versions. */
+const state = defineState({ sharedFiles: listField('shared-files') });
+
+/** Returns the members that read a file of the leaving host. One that can't be read may read any mounted file. */
+const readersOf = (plan: Retirement, file: StoredFile, context: CheckContext): readonly HostAddress[] =>
+  membersOf(plan).filter((id) => {
+    const { facts } = lookUpHost(context, id);
+    return facts ? storedFiles(facts).some((other) => isSameFile(file, other)) : file.origin?.isMounted;
   });
-  return { path, action, stays: (context) => (diff(context) ? diff(context)?.lines.length === 0 : null) };
+
+const isShared = ({ name, origin }: StoredFile, { saved }: CheckContext): boolean =>
+  state.read(saved).sharedFiles?.includes(name) ?? origin?.isMounted === true;
+
+/** Returns the passwords to look for. A member still has the one that an earlier edit has taken from the host. */
+const passwordsOf = (plan: Retirement, context: CheckContext): readonly string[] =>
+  [plan.target.address, ...membersOf(plan).slice(0, 1)]
+    .flatMap((id) => nextPassword(lookUpHost(context, id).lastFacts) || [])
+    .filter((password) => password !== REDACTED);
+
+/** Returns a file of the leaving host with its text before and after the edit; null if it was not read. */
+function retire(plan: Retirement, facts: HostFacts, name: string, context: CheckContext) {
+  const isEnvironment = environmentFiles(facts).some((file) => file.name === name);
+  const file = name === facts.unitFile.path ? facts.unitFile : findFile(facts, name);
+  if (!file || ('state' in file && file.state === 'unreadable')) return null;
+  const text = file.content?.reveal() ?? '';
+  const retiredText = isEnvironment ? retiredEnvironmentText : retiredUnitText;
+  return { mode: file.mode, text, retired: retiredText(facts, text, passwordsOf(plan, context)) };
 }
 
-/** `path` is that of a drop-in, or null for the unit itself. */
-function unitEdit({ id: runId, target }: TargetedInput, path: string | null): Edit {
-  const { action, diff } = unitFileEdit(runId, target, { path }, (context) => {
-    const { facts } = lookUpHost(context, target.address);
-    const file = path === null ? facts?.unitFile : findFile(facts, path);
-    if (!facts || !file) return null;
-    return { path, mode: file.mode, text: retiredUnitText(facts, file.content?.reveal() ?? '') };
-  });
-  const stays = (context: CheckContext) => (diff(context) ? diff(context)?.lines.length === 0 : null);
-  return { path: action.file?.path ?? '', action, stays };
+/** Says that a file keeps the list of peers or the password, and why. */
+function keptIssue(plan: Retirement, facts: HostFacts, file: StoredFile, context: CheckContext): CheckIssue {
+  const [host, path] = [hostRef(plan.target.address), displayPath(file.name)];
+  const { text, retired = '' } = retire(plan, facts, file.name, context) ?? {};
+  const readers = readersOf(plan, file, context);
+  if (text !== undefined && text !== retired && readers.length > 0) {
+    const seen = readers.filter((id) => lookUpHost(context, id).facts !== null);
+    const sharing =
+      seen.length > 0
+        ? msg`${host} shares ${path} with ${listHosts(seen)}`
+        : msg`${host} may share ${path} with ${listHosts(readers)}, which can't be read`;
+    return warn(
+      msg`${sharing}, so that file keeps its peers and any password. Afterwards, take it away from ${host} alone, by deleting its link or its mount.`,
+    );
+  }
+  const names = fileItems(retired).flatMap(
+    (item) => (hasPassword(item.text, passwordsOf(plan, context)) && item.name) || [],
+  );
+  if (names.length === 0) return null;
+  return warn(
+    msg`${path} on ${host} also has weave's password in ${listNames(names)}, which this change leaves alone. Delete it there afterwards, or change it: ${consoleCommand('password')}.`,
+  );
+}
+
+/** Warns if a peer encrypts with a password that neither its unit nor its environment files have, as from a script. */
+function foreignPasswordIssue(id: HostAddress, context: CheckContext): CheckIssue {
+  const { facts, report } = lookUpHost(context, id);
+  if (!facts || !report?.encryption || analyzeStartup(facts).list.kind === 'no-unit') return null;
+  const password = nextPassword(facts);
+  if (password && password !== REDACTED && !/^(?:\$\(|`)/.test(password)) return null;
+  return warn(
+    msg`${hostRef(id)} gets its password from a place that this change leaves alone. Delete it there afterwards, or change it: ${consoleCommand('password')}.`,
+  );
+}
+
+/** Returns the pre-check of a change that ends with `retireFilesSteps`. It warns of what the host will keep. */
+export function beforeRetiring(
+  plan: Retirement,
+  preCheck: Step,
+  isRetired = (_: CheckContext) => true,
+): Step {
+  const id = plan.target.address;
+  const check = checkOn(
+    [id],
+    'password-found',
+    msg`PEERS and the password on ${hostRef(id)} can be deleted`,
+    (context) => {
+      const { facts } = lookUpHost(context, id);
+      if (!isRetired(context)) return null;
+      const kept = facts ? storedFiles(facts).map((file) => keptIssue(plan, facts, file, context)) : [];
+      return mergeIssues([foreignPasswordIssue(id, context), ...kept]);
+    },
+  );
+  const save = (context: CheckContext): SavedState => {
+    const { facts } = lookUpHost(context, id);
+    const files = facts ? storedFiles(facts) : [];
+    const shared = files.filter((file) => readersOf(plan, file, context).length > 0);
+    const isAllOwn = shared.length === 0 && !files.some(({ origin }) => origin?.isMounted);
+    return isAllOwn ? {} : state.write({ sharedFiles: shared.map(({ name }) => name) });
+  };
+  return alsoSaving(alsoChecking(preCheck, [onlyInPlan({ ...check, isQuiet: true })]), save);
+}
+
+/** An edit of one file. */
+type Edit = Pick<ReturnType<typeof unitFileEdit>, 'action' | 'diff'> & { readonly id: string };
+
+/** Returns the edits of all files. The one with the list comes last, since it tells the password to look for. */
+function editsOf(plan: Retirement): readonly Edit[] {
+  const { id: runId, target } = plan;
+  const { address, environmentFile, layout } = target;
+  /** `path` is null for the unit. */
+  const edited = (path: string | null, context: CheckContext) => {
+    const { facts } = lookUpHost(context, address);
+    const name = path === null ? facts?.unitFile.path : findFile(facts, path)?.name;
+    const file = facts && name !== undefined && retire(plan, facts, name, context);
+    if (!file) return null;
+    const stays = storedFiles(facts).some((stored) => stored.name === name && isShared(stored, context));
+    return { path, mode: file.mode, text: stays ? file.text : file.retired };
+  };
+  const ofEnvironment = (path: string) =>
+    environmentFileEdit(runId, target, { path, text: (context) => edited(path, context)?.text ?? null });
+  const dropIns = (layout?.unitFiles ?? []).filter((path) => path.endsWith('.conf'));
+  const others = [
+    ...(layout?.environmentFiles ?? []).map(ofEnvironment),
+    ...[null, ...dropIns].map((path) =>
+      unitFileEdit(runId, target, { path }, (context) => edited(path, context)),
+    ),
+  ];
+  // The file with the list counts as the first.
+  return [
+    ...others.map((edit, index) => ({ ...edit, id: `retire-lines-${index + 2}` })),
+    { ...ofEnvironment(environmentFile), id: 'retire-file' },
+  ];
 }
 
 /** Returns a check of the files of the removed host. */
 const filesCheck = (id: string, find: Parameters<typeof hostCheck>[3]): Check =>
   readsOnlyFiles(hostCheck(id, 'file-retired', msg`${hostRef(id)} has neither PEERS nor a password`, find));
 
-function editIssue(id: string, { path, stays }: Edit, context: CheckContext) {
-  const isDone = stays(context);
-  if (isDone === null) return inconclusive(msg`${displayPath(path)} on ${hostRef(id)} can't be read.`);
-  return isDone ? null : msg`${displayPath(path)} on ${hostRef(id)} still has PEERS or a password.`;
+function editIssue(id: string, { action, diff }: Edit, context: CheckContext): CheckIssue {
+  const [path, lines] = [displayPath(action.file?.path ?? ''), diff(context)?.lines];
+  if (lines === undefined) return inconclusive(msg`${path} on ${hostRef(id)} can't be read.`);
+  return lines.length === 0 ? null : msg`${path} on ${hostRef(id)} still has PEERS or a password.`;
 }
 
-/** Returns the action that deletes the file with the list of peers, if that is weave's alone, and all backups. */
-function deletion({ target }: TargetedInput): CommandAction {
-  const command = (context: CheckContext) => {
-    const { facts } = lookUpHost(context, target.address);
-    if (!facts || facts.file.state === 'unreadable') return null;
-    const { file, unitFile, setup } = facts;
-    const others = [
-      ...environmentFiles(facts)
-        .slice(1)
-        .map(({ name }) => name),
-      unitFile.path,
-      ...(setup?.dropIns ?? []),
-    ];
-    const base = (isDeleted(facts, file) && file.digest) || 'missing';
-    const retire = retireEnvironmentFile(
-      { ...target, environmentFile: file.name },
-      base,
-      others.filter(Boolean),
-    );
-    const parts = redactEnvironmentFile(file.content?.reveal() ?? '', passedVariables(facts));
-    const names = [...new Set(parts.flatMap(({ sets, variables }) => variables?.[0] ?? sets ?? []))];
-    if (base === 'missing' || names.length === 0) return retire;
-    return { ...retire, does: msg`The file has ${names.join(', ')}. ${retire.does}` };
-  };
-  return commandAction(command, {
-    unchanged: fileUnchangedCodes,
-    file: { path: target.environmentFile, isRetired: true },
-    predict: (facts) =>
-      isDeleted(facts, facts.file) ? withEnvironmentFile(facts, facts.file.name, null) : facts,
-  });
-}
-
-/** Warns if a peer encrypts with a password that neither its unit nor its environment files have, as from a script. */
-export const warnOfForeignPassword = (id: HostAddress): Check =>
-  onlyInPlan({
-    isQuiet: true,
-    ...checkOn([id], 'password-found', msg`The password on ${hostRef(id)} can be deleted`, (context) => {
-      const { facts, report } = lookUpHost(context, id);
-      if (!facts || !report?.encryption || analyzeStartup(facts).list.kind === 'no-unit') return null;
-      const password = nextPassword(facts);
-      if (password && password !== REDACTED && !/^(?:\$\(|`)/.test(password)) return null;
-      return warn(
-        msg`${hostRef(id)} gets its password from a place that this change leaves alone. Delete it there afterwards, or change it: ${consoleCommand('password')}.`,
-      );
-    }),
-  });
+const ownFiles = (facts: HostFacts, context: CheckContext) =>
+  filesWithOwnBackups(facts, (file) => isShared(file, context));
 
 /** Returns the steps after which a removed host can't rejoin by a manual start, and has no copy of the password. */
-export function retireFilesSteps(plan: TargetedInput): readonly Step[] {
-  const { address: id, environmentFile, layout } = plan.target;
+export function retireFilesSteps(plan: Retirement): readonly Step[] {
+  const id = plan.target.address;
   const title = msg`Delete PEERS and the password on ${hostRef(id)}`;
-  const label = 'delete config';
+  const label = 'clean config';
   const retireStep = (fields: StepFields<'id' | 'action' | 'postconditions'>) =>
     step({
       title,
       label,
       group: { id: 'retire', title: () => title, label: () => label },
-      why: msg`${hostRef(id)} keeps neither PEERS nor a password, so it can't join again.`,
+      why: msg`Without PEERS and the password, ${hostRef(id)} can't join again. Its other settings stay.`,
       on: id,
       optional: msg`only if the disk of ${hostRef(id)} will be wiped`,
       preconditions: canRunAsRoot(id).map(readsOnlyFiles),
-      undo: undoByHand(msg`Add ${hostRef(id)} again, which copies the files from a peer.`),
+      undo: undoByHand(msg`Add ${hostRef(id)} again, which copies them from a peer.`),
       ...fields,
     });
-  const dropIns = (layout?.unitFiles ?? []).filter((path) => path.endsWith('.conf'));
-  const edits = [
-    ...[environmentFile, ...(layout?.environmentFiles ?? [])].map((path) => environmentEdit(plan, path)),
-    ...[null, ...dropIns].map((path) => unitEdit(plan, path)),
-  ];
+  const edits = editsOf(plan);
+  const deletion: CommandAction['command'] = (context) => {
+    const { facts } = lookUpHost(context, id);
+    return facts && deleteBackups(ownFiles(facts, context));
+  };
   const nothingLeft = filesCheck(id, (facts, context) => {
-    const left = [
-      ...(isDeleted(facts, facts.file) ? [facts.file.name] : []),
-      ...(facts.setup?.backups ?? []),
-    ];
-    if (left[0] !== undefined) return msg`${displayPath(left[0])} on ${hostRef(id)} is still there.`;
+    const own = ownFiles(facts, context);
+    const left = facts.setup?.backups?.find((backup) => own.some((path) => isBackupOf(backup, path)));
+    if (left !== undefined) return msg`${displayPath(left)} on ${hostRef(id)} is still there.`;
     return mergeIssues(edits.map((edit) => editIssue(id, edit, context)));
   });
   return [
-    ...edits.map((edit, index) =>
+    ...edits.map((edit) =>
       retireStep({
-        id: `retire-lines-${index + 1}`,
+        id: edit.id,
         action: {
           ...edit.action,
           isRare: true,
-          file: { ...edit.action.file, path: edit.path, isRetired: true },
+          file: edit.action.file && { ...edit.action.file, isRetired: true },
         },
         postconditions: [predictable(filesCheck(id, (_, context) => editIssue(id, edit, context)))],
       }),
     ),
-    retireStep({ id: 'retire-file', action: deletion(plan), postconditions: [nothingLeft] }),
+    alsoChecking(
+      retireStep({ id: 'retire-backups', action: commandAction(deletion), postconditions: [nothingLeft] }),
+      [lockHeldOn(id)],
+    ),
   ];
 }

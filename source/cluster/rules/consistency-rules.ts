@@ -11,7 +11,12 @@ import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
 import { apiSettingKey } from '../../host/startup/docker-api.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
-import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
+import {
+  areAllDistinct,
+  inferHostSpecificTest,
+  isOfOtherProgram,
+  unitSettings,
+} from '../../host/startup/startup-settings.ts';
 import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';
@@ -49,7 +54,7 @@ type FileVariable = {
   readonly shown: string;
   /** Whether it is host-specific. */
   readonly mayDiffer: boolean;
-  /** Whether weave or its unit is known to use it. A sync deletes no other variable. */
+  /** Whether weave or its unit is known to use it. A sync neither changes nor deletes any other variable. */
   readonly isUsed: boolean;
 };
 
@@ -104,7 +109,7 @@ const noteDifferences = (hosts: readonly ComparedHost[], name: string): void => 
   const usualHost = hosts.find((host) => comparedValue(host) === usualValue);
   for (const host of hosts) {
     if (host.variables === null || comparedValue(host) === usualValue) continue;
-    if (usualValue === NOT_SET && !host.variables.get(name)?.isUsed) continue;
+    if (host.variables.get(name)?.isUsed === false) continue;
     host.differences.push(
       `${describeHiddenNames(name)} ${bothValues(shownValue(host), shownValue(usualHost))}`,
     );
@@ -170,7 +175,7 @@ const unitReader = memoize((all: readonly Host[]) => {
         name,
         value: argumentVariables.includes(name) ? sharedOptions(value, isHostSpecific) : value,
       }))
-      .filter((setting) => !isHostSpecific(setting))
+      .filter((setting) => !isHostSpecific(setting) && !isOfOtherProgram(setting.name, facts))
       .map(({ name, value }) => {
         const digestOfHiddenValue = facts.setup?.hidden[name] ?? '';
         return `${name} ${digestOfHiddenValue} ${value}`;

@@ -7,7 +7,7 @@ const terminated = (text: string): string => (text.endsWith('\n') ? text : `${te
 
 /**
  * Returns the text of the file `own` with weave's variables as they are in `copy`. All its other lines stay in place.
- * `isUsed` tells weave's variables. In a file that is for weave alone, all variables of the copy are weave's, too.
+ * `isUsed` tells weave's variables. A file that is for weave alone also gets the other variables that it lacks.
  * Any other file loses no variable that other programs may read, such as DOCKER_HOST.
  */
 export function mergeCopy(
@@ -17,13 +17,13 @@ export function mergeCopy(
   isForWeaveAlone: boolean,
 ): string {
   const [copied, present] = [fileItems(copy), fileItems(own)];
-  const isWeaves = ({ name }: FileItem) =>
-    name !== null && (isUsed(name) || (isForWeaveAlone && copied.some((item) => item.name === name)));
+  const isWeaves = ({ name }: FileItem) => name !== null && isUsed(name);
+  const isLacking = ({ name }: FileItem) => name !== null && !present.some((item) => item.name === name);
   const isInCopy = ({ text }: FileItem) =>
     !text.trim() || copied.some((item) => item.text.trim() === text.trim());
   if (isForWeaveAlone && present.every((item) => isWeaves(item) || isInCopy(item))) return copy;
 
-  const pending = copied.filter(isWeaves);
+  const pending = copied.filter((item) => isWeaves(item) || (isForWeaveAlone && isLacking(item)));
   const inPlace = present.flatMap((item) => {
     if (!isWeaves(item)) return item;
     const at = pending.findIndex(({ name }) => name === item.name);

@@ -1,6 +1,6 @@
 import type { CopyRules } from '../files/environment-edit.ts';
 import type { HostSpecificTest, Setting } from '../files/host-specific-settings.ts';
-import { applyEdits, type TextEdit } from '../files/unit-directives.ts';
+import { applyEdits, parseDirectives, type TextEdit } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { analyzeStartup } from './startup.ts';
 import { settingsOfHost, type UnitSetting, unitSettings } from './startup-settings.ts';
@@ -114,6 +114,17 @@ const reachesWeave = ({ directive: { key }, span, name }: UnitSetting): boolean 
   return !isWholeDirective && !isAroundArguments;
 };
 
+/** Returns settings as a text to compare, without the host-specific ones. `launch` has only those that reach weave. */
+const comparedText = (
+  settings: readonly UnitSetting[],
+  isHostSpecific: HostSpecificTest,
+  part: 'all' | 'launch',
+): string =>
+  settings
+    .filter((setting) => !isHostSpecific(setting) && (part === 'all' || reachesWeave(setting)))
+    .map(({ name, value }: Setting) => `${name} ${value}`)
+    .join('\n');
+
 /**
  * Whether two hosts have the same unit and drop-ins, apart from the peers and host-specific settings; false if
  * either unit file was not read. With `launch` as `part`, only the settings that reach weave are compared.
@@ -124,10 +135,16 @@ export const haveSameUnit = (
   isHostSpecific: HostSpecificTest,
   part: 'all' | 'launch',
 ): boolean => {
-  const textOf = (facts: HostFacts) =>
-    settingsInUnit(facts)
-      .filter((setting) => !isHostSpecific(setting) && (part === 'all' || reachesWeave(setting)))
-      .map(({ name, value }: Setting) => `${name} ${value}`)
-      .join('\n');
+  const textOf = (facts: HostFacts) => comparedText(settingsInUnit(facts), isHostSpecific, part);
   return a.unitFile.content !== null && b.unitFile.content !== null && textOf(a) === textOf(b);
+};
+
+/** Whether two texts of one file give weave the same settings in any order, apart from host-specific ones. */
+export const launchesAlike = (a: string, b: string, isHostSpecific: HostSpecificTest): boolean => {
+  const textOf = (text: string) =>
+    comparedText(unitSettings(parseDirectives(text, '')), isHostSpecific, 'launch')
+      .split('\n')
+      .sort()
+      .join('\n');
+  return textOf(a) === textOf(b);
 };

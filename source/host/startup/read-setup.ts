@@ -6,6 +6,7 @@ import { parseEnvironmentFile, whyListNotEditable } from '../files/environment-f
 import type { Directive } from '../files/unit-directives.ts';
 import {
   type FileFlaw,
+  type FileOrigin,
   type FileState,
   type HostFacts,
   hasByteOrderMark,
@@ -135,6 +136,13 @@ const parseFilePattern = (line: string): Setup['patterns'] => {
 const parseDropInPaths = (line: string): readonly string[] =>
   /^DropInPaths=(.+)/.exec(clean(line, 4_000))?.[1]?.split(' ') ?? [];
 
+/** Parses `own|mounted INODE CHANGED PATH`. Any other line gives an empty list. */
+const parseOrigin = (line: string): readonly (readonly [string, FileOrigin])[] => {
+  const [, place, inode = '', changedAt = '', path] =
+    /^(own|mounted) (\d+) ([\d.]+) (\/.*)$/.exec(line) ?? [];
+  return path ? [[cleanName(path), { isMounted: place === 'mounted', inode, changedAt }]] : [];
+};
+
 const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
 /**
@@ -180,6 +188,8 @@ export const readSetup = (
     ...(fields.first('open-file') && { openFiles: texts('open-file') }),
     ...(fields.first('open-backup') && { openBackups: texts('open-backup') }),
     ...(fields.first('backup') && { backups: texts('backup') }),
+    ...(fields.first('file-origin') && { origins: new Map(fields.all('file-origin').flatMap(parseOrigin)) }),
+    ...(fields.first('unit-target') && { unitTarget: text('unit-target') }),
     unitFiles: filesOfKind('unit'),
     // `yes NAME` or `no NAME` tells whether a path or unit that the change asked about exists.
     has: new Map(

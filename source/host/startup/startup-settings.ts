@@ -16,6 +16,7 @@ import {
   type WeaveCall,
   type Word,
 } from '../files/unit-directives.ts';
+import { usedVariables } from '../files/weave-variables.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { withApiOption } from './docker-api.ts';
 import { analyzeStartup, launchOption } from './startup.ts';
@@ -140,7 +141,7 @@ export const findVariableUse = (facts: HostFacts, name: string): string | undefi
 /** Matches the settings that must be the same for peers to link, so that a difference is always a fault. */
 const ALWAYS_SHARED =
   /^(?:--(?:password|ipalloc-range|port|mtu)|WEAVE_(?:PASSWORD|MTU|PORT|VERSION)|PEERS)$| launch$/;
-const SUBNET = '--ipalloc-default-subnet';
+export const SUBNET = '--ipalloc-default-subnet';
 
 /**
  * Whether there are at least `least` values, all set and all different. Two are too few by default: one may simply be
@@ -203,6 +204,11 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
   };
   return isSpecificToHost;
 };
+
+/** Whether a host sets this variable, although neither weave nor its unit uses it, nor the unit of one of the `others`. */
+export const isOfOtherProgram = (name: string, host: HostFacts, ...others: readonly HostFacts[]): boolean =>
+  analyzeStartup(host).variables.has(name) &&
+  ![host, ...others].some((facts) => usedVariables(analyzeStartup(facts).directives)(name));
 
 /** Returns the host-specific settings of a host: those whose values no other host may have. */
 export const hostSpecificSettings = (

@@ -47,7 +47,7 @@ it.each<[ChangeKind, string | null, string]>([
     null,
     'preflight > traffic, start:h1 > traffic:h1, start:h2 > traffic:h2, traffic:h2 > summary',
   ],
-  ['remove-peer', 'h2', 'preflight > traffic, retire-file > summary'],
+  ['remove-peer', 'h2', 'preflight > traffic, retire-backups > summary'],
   ['prime', 'h1', ''],
 ])('tests traffic in %s', (kind, target, expected) => {
   const steps = changeOf(kind, ['h1', 'h2'], target).steps({});

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { type Command, commandLine, isSameCommand, revealInput } from '../../../source/remote/command.ts';
 import {
+  deleteBackups,
   fileUnchangedCodes,
-  retireEnvironmentFile,
   writeEnvironmentFile,
   writeUnit,
 } from '../../../source/remote/edit-file.ts';
@@ -23,11 +23,6 @@ describe('commands that edit files', () => {
       writeEnvironmentFile(peer, 'missing', 'r1', text),
       `write-environment '/etc/it'\\''s $(reboot)' r1 600`,
       'missing\n11\nPEERS="ä"\n',
-    ],
-    [
-      retireEnvironmentFile(peer, base, ['/u']),
-      `retire-environment '/etc/it'\\''s $(reboot)' /u`,
-      `${base}\n`,
     ],
     [writeUnit(peer, base, 'r1', text), 'write-unit weave.service r1 644', `${base}\n11\nPEERS="ä"\n`],
   ])(
@@ -55,8 +50,15 @@ describe('commands that edit files', () => {
     expect(fileUnchangedCodes).not.toContain(EXIT_FENCED);
   });
 
+  it('name the files whose backups are deleted', () => {
+    expect(deleteBackups(['/etc/weave', '/u'])).toMatchObject({
+      name: 'delete-backups',
+      args: ['/etc/weave', '/u'],
+    });
+  });
+
   it('differ if only their input differs', () => {
-    const [one, other] = [base, 'b'.repeat(64)].map((each) => retireEnvironmentFile(peer, each));
+    const [one, other] = [base, 'b'.repeat(64)].map((each) => writeEnvironmentFile(peer, each, 'r1', text));
     if (one === undefined || other === undefined) throw new Error('no commands');
     const { input: _, ...without } = one;
     expect(isSameCommand(one, { ...one })).toBe(true);

@@ -115,7 +115,7 @@ describe('TypeScript and the scripts agree', () => {
   });
 
   it.each([
-    ['an edit', scripts.unitWrite + scripts.fileRetire, [...fileUnchangedCodes, 70]],
+    ['an edit', scripts.unitWrite + scripts.fileDeleteBackups, [...fileUnchangedCodes, 70]],
     ['tombstones', scripts.tombstoneAdd + scripts.weaveRmpeer, tombstonesUnchangedCodes],
   ])('on the exit codes of %s', (_, text, expected) => {
     const codes = [...text.matchAll(/(?:refuse|exit) (\d\d)/g)].map(([, code]) => Number(code));

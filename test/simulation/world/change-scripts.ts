@@ -3,6 +3,7 @@ import { INACTIVE, type Machine } from '../../../source/demo/machine/machine.ts'
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import type { REASONS } from '../../../source/host/reasons.ts';
+import { isBackupOf } from '../../../source/host/startup/stored-files.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { restoreUnits } from './application-scripts.ts';
 import { findDockerContainer } from './docker.ts';
@@ -31,13 +32,9 @@ const swapFile = (
   return result(0);
 };
 
-const retire: Script = ({ files }, paths, input) => {
-  const [[path = ''], [base]] = [paths, input.split('\n')];
-  if (base !== 'missing') {
-    if (base !== sha256(files.read(path) ?? '')) return refuse(65, 'file-changed', path);
-    files.remove(path);
-  }
-  for (const backup of backupsBeside(files, paths)) files.remove(backup);
+const deleteBackups: Script = ({ files }, paths) => {
+  for (const backup of backupsBeside(files, paths))
+    if (paths.some((path) => isBackupOf(backup, path))) files.remove(backup);
   return result(0);
 };
 
@@ -84,7 +81,7 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     const ended = swapFile(machine, [path, id, mode], input);
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
   },
-  'retire-environment': retire,
+  'delete-backups': deleteBackups,
   'write-unit': (machine, _, input) => swapFile(machine, [hostPaths.unit, 'unit'], input),
   'unit-enable': systemctl,
   'unit-enable-now': systemctl,

@@ -11,7 +11,6 @@ import {
   inspectionOf,
   type Look,
   noContainer,
-  noFile,
   peersLine,
   spareOf,
   tracedAll,
@@ -92,5 +91,5 @@ export const playRemove = (fixture: Fixture) => (effect: Extract<RunEffect, { ki
     const after = tracedAll('19-golden-remove/9-after', ...rest);
     fixture.reports = { ...fixture.reports, [effect.on]: after[effect.on] as PeerReport };
   }
-  if (effect.step === 'retire-file') become({ file: noFile });
+  if (effect.step === 'retire-file') become({ file: fileOf(['WEAVE_MTU=1400']) });
 };

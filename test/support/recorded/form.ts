@@ -5,7 +5,7 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/\/[^\s=]*\/hosts\/h\d\/bin\//g, '/usr/local/bin/'],
   [/\/[^\s=]*\/hosts\/h\d/g, ''],
   [/^= (user|uid|tool|file-mode|pace) .*/gm, '= $1'],
-  [/^= root-folder .*\n/gm, ''],
+  [/^= (?:root-folder|file-origin|unit-target) .*\n/gm, ''],
   [/^(= stamp [a-z-]+):.*/gm, '$1'],
   // The recorded hosts ran scripts that reported no progress, and didn't mark Docker's errors.
   [/^= pulling .*\n|^weave-console-reason docker-said /gm, ''],

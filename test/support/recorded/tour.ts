@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { historyParts } from '../../../source/host/history.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
@@ -6,7 +7,7 @@ import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import { connectionCommand } from '../../../source/remote/connection.ts';
 import {
-  retireEnvironmentFile,
+  deleteBackups,
   writeEnvironmentFile,
   writeSystemdFile,
   writeUnit,
@@ -233,13 +234,9 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   );
   await hosts.stopDockerSocket(b);
   await ask('docker stopped', b, ...innerCalls(b), unit.unitStart(b));
-  await ask(
-    'leaving',
-    b,
-    weave.weaveReset(b),
-    readHostCommand(b),
-    thenRemoveTombstones(retireEnvironmentFile(b, sha256(both)), b, [name]),
-  );
+  await ask('leaving', b, weave.weaveReset(b), readHostCommand(b));
+  await send(hosts, b, thenRemoveTombstones(deleteBackups([b.environmentFile]), b, [name])).end();
+  await once(hosts.shell(b, `rm ${b.environmentFile}`), 'close');
 
   if (hosts.release === '2.8.1') return answers;
   await hosts.installOldWeave(a);

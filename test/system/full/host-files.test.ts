@@ -1,8 +1,16 @@
-import { chmodSync, globSync, readFileSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  globSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../source/base/text/render.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { guide, PASSWORD, parts } from '../../support/setups/generate.ts';
+import { guide, PASSWORD, parts, type Setup } from '../../support/setups/generate.ts';
 import { type Change, h1, h2, h3, h4, siteWith } from '../../support/setups/site.ts';
 
 const [UNIT, FILE, SHARED] = [
@@ -119,6 +127,53 @@ describe('a file that belongs to the whole host', () => {
     expect(machine(h3).files.read(SHARED)).toBe(`${own}WEAVE_NO_FASTDP=1\n`);
     expect(withPassword(machine(h3))).toEqual([]);
   });
+});
+
+describe('a file that the members read too', () => {
+  const share = async (path: string, password: Setup['password']) => {
+    const opened = await siteWith({ ...guide, password });
+    const { files } = opened.machine(h1);
+    const shared = files.path('../../shared.env');
+    copyFileSync(files.path(path), shared);
+    for (const host of [h1, h2, h3]) opened.machine(host).files.link(path, shared);
+    writeFileSync(`${shared}.weave-console-old`, '');
+    return { ...opened, shared };
+  };
+
+  it.each([
+    [FILE, 'file'],
+    ['/etc/weave-secret.env', 'second-file'],
+    [`${UNIT}.d/secret.conf`, 'drop-in'],
+    [UNIT, 'launch-line'],
+  ] as const)('keeps its password and its backups when a host is removed: %s', async (path, password) => {
+    const { attempt, machine, findings, shared } = await share(path, password);
+    expect(flat(await attempt(remove))).toContain(`warning: h3 shares ${path} with h1 h2`);
+    expect(readFileSync(shared, 'utf8')).toContain(PASSWORD);
+    expect([existsSync(`${shared}.weave-console-old`), machine(h3).enabled]).toEqual([true, false]);
+    expect(machine(h1).files.read(FILE)).toContain(`"${h1} ${h2}"`);
+    expect(await findings()).not.toContainEqual(expect.objectContaining({ severity: 'critical' }));
+  });
+
+  it('is cleaned by the removal of the last peer', async () => {
+    const { attempt, shared } = await share(FILE, 'file');
+    for (const target of [h3, h2, h1])
+      expect(await attempt({ ...remove, target })).toMatchObject({ isRefused: false });
+    expect(readFileSync(shared, 'utf8')).toBe('WEAVE_NO_FASTDP=1\n');
+  });
+});
+
+it('sync leaves a host the variables of its other programs, which are no difference', async () => {
+  const { attempt, findings, machine } = await siteWith(guide, (files, n) => ({
+    [UNIT]: files[UNIT]?.replace('[Service]', `$&\nEnvironment=LOG_SECRET=tapir${n === 3}`) ?? '',
+    [FILE]: `${files[FILE]}REGISTRY_TOKEN=okapi${n === 3}\n`,
+  }));
+  const { files } = machine(h3);
+  const before = [files.read(UNIT), files.read(FILE)];
+  files.write(UNIT, before[0]?.replace('[Service]', '$&\nNice=5') ?? '');
+  files.write(FILE, `${before[1]}WEAVE_DEBUG=1\n`);
+  expect(await attempt(sync)).toMatchObject({ isRefused: false });
+  expect([files.read(UNIT), files.read(FILE)]).toEqual(before);
+  expect(await findings()).toEqual([]);
 });
 
 /** Gives the weave script an SELinux label by a stand-in for stat, since only some file systems take one. */

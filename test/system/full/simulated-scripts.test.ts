@@ -16,7 +16,7 @@ import { downloadUrl } from '../../../source/host/release.ts';
 import type { LiveChannel } from '../../../source/ports.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import type { Command } from '../../../source/remote/command.ts';
-import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
+import { deleteBackups, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
 import {
   afterStartCommand,
   drainCommand,
@@ -192,7 +192,7 @@ const changeTour = async (by: 'script' | 'model') => {
     removeTombstones(peer, [name]),
     addTombstone(peer, { ...mark, run: 'two' }),
     write('missing'),
-    retireEnvironmentFile(peer, sha256(file)),
+    deleteBackups([peer.environmentFile]),
     thenRemoveTombstones(write('missing'), peer, [name]),
     weave.weaveForget(peer, [mark.address]),
     weave.weaveConnect(peer, mark.address),

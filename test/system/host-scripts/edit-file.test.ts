@@ -22,7 +22,7 @@ import { Secret } from '../../../source/base/text/secret.ts';
 import { type Command, commandLine, revealInput } from '../../../source/remote/command.ts';
 import {
   closeBackupsScript,
-  retireEnvironmentFile,
+  deleteBackups,
   writeEnvironmentFile,
   writeUnit,
 } from '../../../source/remote/edit-file.ts';
@@ -238,11 +238,7 @@ describe('a whole file by standard input', () => {
     ['something else', `${'z'.repeat(64)}\n${input}`],
   ])('changes nothing when %s arrives in place of the checksum', (_, instead) => {
     writeFileSync(at(), 'old');
-    for (const command of [
-      writeEnvironmentFile(peer(), digest('old'), 'r1', text),
-      retireEnvironmentFile(peer(), digest('old')),
-    ])
-      refused(run(command, { instead }), 'input-cut');
+    refused(run(writeEnvironmentFile(peer(), digest('old'), 'r1', text), { instead }), 'input-cut');
     expect(content()).toEqual([['weave', 'old']]);
   });
 
@@ -312,9 +308,9 @@ describe('a file with a password', () => {
       if (one.name === 'weave') expect(one).toMatchObject({ mode, owner });
       else if (one.name !== '.weave.weave-console-r1') expect(one.mode).toBe(0o600);
     }
-    const retire = by(retireEnvironmentFile(one, digest(`${text}A=1\n`)));
+    const retire = by(deleteBackups([one.environmentFile]));
     expect(run(retire, { before })).toMatchObject({ status: 0 });
-    expect(readdirSync(at(etc))).toEqual([]);
+    expect(readdirSync(at(etc))).toEqual(['weave']);
   });
 
   it.each(shells)('that is new is for root alone from its first moment on, by %s', (shell) => {
@@ -376,22 +372,13 @@ describe('the copies that earlier changes have left', () => {
     expect(left().filter((name) => statSync(at(name)).mode & 0o077)).toEqual(['weave', 'network']);
   });
 
-  it('are deleted with the file of a host that leaves', () => {
-    expect(run(retireEnvironmentFile(peer(), digest(OLD), [unit()]))).toEqual({
-      status: 0,
-      stdout: '',
-      stderr: '',
-    });
-    expect(left()).toEqual(['network']);
+  it('are deleted on a host that leaves, and their files stay', () => {
+    const ended = run(deleteBackups([at('weave'), unit(), `${unit()}.d/gone.conf`]));
+    expect([ended, left()]).toEqual([{ status: 0, stdout: '', stderr: '' }, ['weave', 'network']]);
   });
 
-  it('are deleted without a file that is to stay', () => {
-    expect(run(retireEnvironmentFile(peer(), 'missing', [unit()])).status).toBe(0);
-    expect(left()).toEqual(['weave', 'network']);
-  });
-
-  it('stay if the file has changed', () => {
-    refused(run(retireEnvironmentFile(peer(), digest('other'), [unit()])), 'file-changed');
+  it('stay if they are of another file in the same folder', () => {
+    expect(run(deleteBackups([at('network')])).status).toBe(0);
     expect(left()).toHaveLength(COPIES.length + 2);
   });
 });

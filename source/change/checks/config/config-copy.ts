@@ -15,10 +15,22 @@ import { isWeaveFile, usedVariables } from '../../../host/files/weave-variables.
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
-import { copyRules, copyUnitText, haveSameUnit, type NamedHost } from '../../../host/startup/copy-unit.ts';
+import {
+  copyRules,
+  copyUnitText,
+  haveSameUnit,
+  launchesAlike,
+  type NamedHost,
+} from '../../../host/startup/copy-unit.ts';
 import { environmentFiles } from '../../../host/startup/effective-unit.ts';
+import { withUnitPassword } from '../../../host/startup/retired-files.ts';
 import { analyzeStartup, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
-import { inferHostSpecificTest } from '../../../host/startup/startup-settings.ts';
+import {
+  inferHostSpecificTest,
+  isOfOtherProgram,
+  SUBNET,
+  settingsOfHost,
+} from '../../../host/startup/startup-settings.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
 
@@ -55,6 +67,21 @@ export const hostSpecificTestFor = memoize(
     inferHostSpecificTest([...completeMembers(context).values()].map(({ facts }) => facts)),
 );
 
+/**
+ * Returns the test for a host's own settings. A joining host counts as a member here, since it may have been one, and
+ * it keeps a subnet that it has.
+ */
+function ownSettingsTest(context: CheckContext, to: HostConfig, facts: HostFacts): HostSpecificTest {
+  const amongMembers = hostSpecificTestFor(context);
+  if (!to.layout?.isJoining) return amongMembers;
+  const amongAll = inferHostSpecificTest([
+    ...membersExcept(context, to.address).map((host) => host.facts),
+    facts,
+  ]);
+  const hasSubnet = settingsOfHost(facts).has(SUBNET);
+  return (setting) => amongMembers(setting) || amongAll(setting) || (hasSubnet && setting.name === SUBNET);
+}
+
 /** Returns the members whose files were read, except for `ids`. Their files show what all hosts have in common. */
 export const membersExcept = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
   [...completeMembers(context)].filter(([id]) => !ids.includes(id)).map(([, host]) => host);
@@ -70,6 +97,8 @@ export type ConfigCopy = {
   readonly targetFacts: HostFacts;
   /** How host-specific settings are recognised and adapted for the target. */
   readonly rules: CopyRules;
+  /** Tells the settings whose value on the target no copy replaces: host-specific ones, and those of other programs. */
+  readonly isKept: HostSpecificTest;
 };
 
 /** Returns what is needed to copy the files of `from` to the host `to`, or null if either was not read. */
@@ -82,12 +111,14 @@ export const prepareConfigCopy = (
   const target = namedHost(context, to.address);
   const peer = lookUpHost(context, from).state?.peer;
   if (!source || !target || !peer) return null;
+  const isOwn = ownSettingsTest(context, to, target.facts);
   return {
     from: withDetectedSetup(peer, lookUpHost(context, from).facts ?? source.facts),
     to,
     sourceFacts: source.facts,
     targetFacts: target.facts,
-    rules: copyRules(source, target, membersExcept(context, from, to.address), hostSpecificTestFor(context)),
+    rules: copyRules(source, target, membersExcept(context, from, to.address), isOwn),
+    isKept: (setting) => isOwn(setting) || isOfOtherProgram(setting.name, target.facts, source.facts),
   };
 };
 
@@ -183,17 +214,20 @@ export const copiedUnitFileText = (
   path: string | null,
   part: 'all' | 'launch',
 ): string | null => {
-  const { sourceFacts, targetFacts, rules } = copy;
+  const { sourceFacts, targetFacts, rules, isKept } = copy;
   const file =
     path === null
       ? { name: sourceFacts.unitFile.path, content: sourceFacts.unitFile.content }
       : sourceFile(copy, path);
   if (!file?.content) return null;
   const currentText = (path === null ? targetFacts.unitFile : findFile(targetFacts, path))?.content?.reveal();
-  if (currentText !== undefined && haveSameUnit(sourceFacts, targetFacts, rules.isOwn, part))
-    return currentText;
-  return withConfiguredPaths(
-    copyUnitText(file.content.reveal(), file.name, sourceFacts, targetFacts, rules),
+  if (currentText !== undefined && haveSameUnit(sourceFacts, targetFacts, isKept, part)) return currentText;
+  const text = withConfiguredPaths(
+    copyUnitText(file.content.reveal(), file.name, sourceFacts, targetFacts, { ...rules, isOwn: isKept }),
     copy,
   );
+  if (currentText === undefined || part === 'all') return text;
+  // A host that was a member lacks only the password, and keeps the lines that it has of its own.
+  const completed = withUnitPassword(sourceFacts, currentText, text);
+  return launchesAlike(completed, text, isKept) ? completed : text;
 };

@@ -59,11 +59,11 @@ const issuesForMissingSettings = (
 
 /** Returns an issue for each host-specific setting in the target's unit that the copy would remove. */
 const issuesForLostSettings = (
-  { to, targetFacts, rules }: ConfigCopy,
+  { to, targetFacts, isKept }: ConfigCopy,
   settingsAfterCopy: ReadonlyMap<string, string>,
 ): readonly CheckIssue[] =>
   settingsInUnit(targetFacts)
-    .filter((setting) => rules.isOwn(setting) && !settingsAfterCopy.has(setting.name))
+    .filter((setting) => isKept(setting) && !settingsAfterCopy.has(setting.name))
     .map(({ name, directive }) => {
       const redactedName = listSettingNames([name], passedVariables(targetFacts));
       const advice = 'Edit the unit there by hand.';

@@ -41,7 +41,7 @@ import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
 import { obstaclesToIssues } from '../service/obstacles.ts';
 import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
-import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
+import { type ConfigCopy, hostSpecificTestFor, membersExcept, prepareConfigCopy } from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 
 // Checks of weave's systemd unit on a host that joins the cluster or has its config synced. The host either keeps its
@@ -285,7 +285,11 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
 };
 
 /** Returns the options and variables in which the launches of two hosts differ, except for host-specific ones. */
-function launchDifferences(context: CheckContext, source: HostFacts, target: HostFacts): readonly string[] {
+function launchDifferences({
+  sourceFacts: source,
+  targetFacts: target,
+  isKept,
+}: ConfigCopy): readonly string[] {
   const sourceSettings = settingsOfHost(source);
   const targetSettings = settingsOfHost(target);
   const [ofSource, ofTarget] = [analyzeStartup(source), analyzeStartup(target)];
@@ -294,7 +298,6 @@ function launchDifferences(context: CheckContext, source: HostFacts, target: Hos
     ...ofSource.variables.keys(),
     ...[...ofTarget.variables.keys()].filter(usedVariables(ofTarget.directives)),
   ];
-  const isHostSpecific = hostSpecificTestFor(context);
   const names = new Set([...sourceSettings.keys(), ...targetSettings.keys()]);
   return [...names].filter((name) => {
     const reachesWeave = name.startsWith('--') || variables.includes(name);
@@ -303,7 +306,7 @@ function launchDifferences(context: CheckContext, source: HostFacts, target: Hos
     if (name === '--no-restart') return false;
     if (sourceSettings.get(name) === targetSettings.get(name)) return false;
     const values = [sourceSettings.get(name), targetSettings.get(name)];
-    return !values.some((value) => value !== undefined && isHostSpecific({ name, value }));
+    return !values.some((value) => value !== undefined && isKept({ name, value }));
   });
 }
 
@@ -311,16 +314,15 @@ function launchDifferences(context: CheckContext, source: HostFacts, target: Hos
  * Checks that the host gives weave the same options and variables as `from` does, except for host-specific ones and
  * `--no-restart`.
  */
-export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check => {
+export const launchesLikeSource = (from: HostAddress, host: HostConfig): Check => {
+  const id = host.address;
   const title = msg`${hostRef(id)} launches weave as ${hostRef(from)} does`;
   return predictable(
-    hostCheck(id, 'same-launch', title, (target, context) =>
+    hostCheck(id, 'same-launch', title, (_, context) =>
       checkHostFacts(context, from, (source) => {
-        const differing = launchDifferences(
-          context,
-          withSecretsRevealed(source),
-          withSecretsRevealed(target),
-        );
+        const copy = prepareConfigCopy(context, from, host);
+        if (copy === null) return inconclusive(msg`${hostRef(from)} is no longer a host of this cluster.`);
+        const differing = launchDifferences(copy);
         if (differing.length === 0) return null;
         // A peer without the fast datapath still links, by sleeve, and the test of its traffic finds lost packets.
         if (differing.every((name) => name === 'WEAVE_NO_FASTDP')) {

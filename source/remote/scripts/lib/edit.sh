@@ -45,8 +45,8 @@ check_file() {
   [ "$backup_kind" != hidden ] || [ -e "$backup" ] || backup=$dir/.old.${backup##*/}
   [ -n "$(digest </dev/null)" ] || refuse 65 no-checksum-tool
 
-  # Create the folder if a new file is to be written: $base is `missing`, and there is a $mode.
-  [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
+  # Create the folder of a new file.
+  [ "$base" != missing ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
   [ -d "$dir" ] || refuse 65 no-folder "$dir"
   is_unchanged || refuse 65 file-changed "$file"
 }

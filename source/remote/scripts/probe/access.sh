@@ -24,6 +24,21 @@ emit_backups() {
   if [ -n "$backups" ]; then emit backup "${backups%"$nl"}"; fi
 }
 
+origins_awk=$(cat ./probe/origins.awk)
+
+# Prints where each file is stored. Other hosts may read the same one, through a link or a mount.
+emit_origins() {
+  IFS=$nl
+  set -- $regular_files
+  unset IFS
+  # systemd names the unit by its link.
+  if [ -n "$fragment" ] && target=$($sudo readlink -f -- "$fragment"); then
+    emit unit-target "$target"
+    set -- "$@" "$target"
+  fi
+  [ $# = 0 ] || $sudo $timeout stat -c '%i %Z %z %n' -- "$@" | awk -v root="$root" "$origins_awk"
+}
+
 # Prints the environment files, and the backups with a password, that accounts other than root can read.
 emit_open_files() {
   case $config$nl in *WEAVE_PASSWORD=[!"$nl"]*) ;; *) [ -n "$password" ] || return 0 ;; esac

@@ -120,6 +120,7 @@ emit_for_change() {
   if wants ready; then emit_ready; fi
   emit_unit_files
   emit_backups
+  emit_origins
   emit_wrong_labels
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi

@@ -13,6 +13,7 @@ import { describeDockerUpdate } from '../../../../source/host/startup/docker-upd
 import { iptablesObstacle } from '../../../../source/host/startup/iptables-obstacles.ts';
 import type { StartFacts } from '../../../support/cluster/host-facts.ts';
 import { containerFacts, known, startFacts } from '../../../support/cluster/host-facts.ts';
+import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import {
   factsOf,
   fileOf,
@@ -430,7 +431,9 @@ it.each([
 ])('a new host %s', (_, common, lines, level) => {
   const withLines = (...more: string[]) => ({ file: fileOf([peersLine(...five), ...more]) });
   const context = world({ h1: withLines(...common), h2: withLines(...common, ...lines) });
-  expect(runChecks([launchesLikeSource('10.77.0.11', '10.77.0.12')], context)).toMatchObject([{ level }]);
+  expect(
+    runChecks([launchesLikeSource('10.77.0.11', inventoryPeer({ address: '10.77.0.12' }))], context),
+  ).toMatchObject([{ level }]);
 });
 
 it.each<[string, StartFacts['trial'], string]>([

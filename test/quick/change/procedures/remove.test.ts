@@ -223,7 +223,7 @@ describe('after its reset', () => {
     expect(removalState.read(noted).endpoints).toContain(`${host('h9')}:6790`);
   });
 
-  it('its file is deleted', () => {
+  it('its file has no list of peers', () => {
     const file = (given: Parameters<typeof spareOf>[1]) =>
       missing(remove, 'retire-file', reset({ hosts: { h3: spareOf('h3', given) } }));
     expect([file({}), file({ file: fileOf([peersLine(...six)]) })]).toEqual(['', 'block file-retired']);

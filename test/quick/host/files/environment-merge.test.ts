@@ -7,11 +7,12 @@ const COPY = '# theirs\nPEERS="a b"\nEXTRA=1\n';
 it.each([
   ["weave's empty file becomes the copy", true, '', COPY],
   [
-    "weave's file keeps a line of its host",
+    "weave's file keeps the lines and values of its host",
     true,
     'TZ=UTC\nPEERS=a\nEXTRA=2',
-    'TZ=UTC\nPEERS="a b"\nEXTRA=1\n',
+    'TZ=UTC\nPEERS="a b"\nEXTRA=2',
   ],
+  ["weave's file gets a variable that it lacks", true, 'TZ=UTC\nPEERS=a\n', 'TZ=UTC\nPEERS="a b"\nEXTRA=1\n'],
   ["weave's file loses a variable of Docker", true, 'DOCKER_BRIDGE=b\n', COPY],
   ["a shared file gets only weave's variables", false, '# ours\nEXTRA=2', '# ours\nEXTRA=2\nPEERS="a b"\n'],
   [
