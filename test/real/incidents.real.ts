@@ -22,6 +22,7 @@ import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
 import { noRegistry } from './incidents/no-registry.ts';
 import { oldIptables } from './incidents/old-iptables.ts';
 import { onlyLooking } from './incidents/only-looking.ts';
+import { ownSettings } from './incidents/own-settings.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
 import { replicas } from './incidents/replicas.ts';
 import { takenPort } from './incidents/taken-port.ts';
@@ -67,6 +68,7 @@ const incidents = {
   'download-of-fork': downloadOfFork,
   'download-and-upgrade': downloadAndUpgrade,
   'no-registry': noRegistry,
+  'own-settings': ownSettings,
 };
 
 const chosen = chooseIncidents(Object.keys(incidents), manifest.version, process.env.INCIDENTS);

@@ -3,8 +3,11 @@ import { expect } from 'vitest';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll } from '../../scripts/lab/processes.ts';
 import { waitForCluster } from '../../scripts/lab/weave.ts';
+import type { PlanContent } from '../../source/change/review/plan-schema.ts';
+import { judgeChange } from '../support/side-effects/judge.ts';
 import { followAdvice } from './advice.ts';
 import { runChange } from './confirm-steps.ts';
+import { addressIn, recordSite, siteWords } from './record-hosts.ts';
 import type { Site } from './site.ts';
 import {
   expectApplicationsRun,
@@ -58,6 +61,30 @@ const reboot = async (site: Site, host: Host, plan: string): Promise<void> => {
   }
 };
 
+/** Runs a change, which must do nothing but what its plan says. Returns the records of the hosts. */
+export const runJudgedChange = async (
+  site: Site,
+  args: readonly string[],
+  { removes, reboots }: Effects,
+  manual?: () => Promise<void>,
+) => {
+  const plan = await site.operator.json<PlanContent>('plan', ...args);
+  const [before, words] = [await recordSite(site, plan), await siteWords(site)];
+  await runChange(site.operator, args, manual);
+  const after = { ...(await recordSite(site, plan)) };
+  // A reboot is the work of a person, and no plan can say what that changes.
+  if (reboots) delete after[addressIn(site, plan, reboots)];
+  const observed = {
+    ...words,
+    plan,
+    before,
+    after,
+    leaving: removes ? [addressIn(site, plan, removes)] : [],
+  };
+  expect(judgeChange(observed), 'what else the change has done').toEqual([]);
+  return observed;
+};
+
 /** Makes one change as a person does, and holds its result against the hosts and their containers. */
 export const makeChange = async (site: Site, request: readonly string[], effects: Effects): Promise<void> => {
   const { adds, removes, reboots, restarts = [] } = effects;
@@ -69,7 +96,7 @@ export const makeChange = async (site: Site, request: readonly string[], effects
 
   const staying = site.runningPeers.filter((host) => host !== removes);
   const startedBefore = await onAll(staying, weaveStartedAt);
-  await runChange(site.operator, args, reboots && (() => reboot(site, reboots, plan)));
+  await runJudgedChange(site, args, effects, reboots && (() => reboot(site, reboots, plan)));
   for (const [at, host] of staying.entries()) {
     const wasRestarted = (await weaveStartedAt(host)) !== startedBefore[at];
     expect(wasRestarted, `whether weave on ${host.name} was restarted`).toBe(

@@ -145,7 +145,11 @@ export const openMemorySite = async (options: MemoryOptions = {}) => {
     allRoutes.push(...routes);
     return routes;
   };
-  const settings = new Map(hosts.map(({ address, machine }) => [address, kind.settingsOf?.(machine)]));
+  const settings = new Map(
+    hosts.flatMap(({ address, machine }, at) =>
+      [address, configured[at]].map((one) => [one, kind.settingsOf?.(machine)] as const),
+    ),
+  );
   const settingsOf = (address: string) => settings.get(address);
   const connect = (who: string, { routes = newRoutes(), ...parts }: Partial<ConsoleParts> = {}) =>
     openConsole({ who, world, random, routes, configured, cluster, settingsOf, tapOf, ...parts });

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { lstatSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -28,8 +28,11 @@ const stampOf = (folder: string): string =>
   readdirSync(folder)
     .filter((name) => !['.world', 'proc', 'lock.json'].includes(name))
     .map((name) => {
-      const stat = lstatSync(join(folder, name), { throwIfNoEntry: false });
-      return `${name} ${stat?.isDirectory() ? `(${stampOf(join(folder, name))})` : `${stat?.ino} ${stat?.ctimeMs}`}`;
+      const path = join(folder, name);
+      if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return `${name} (${stampOf(path)})`;
+      // A link may lead to a file that another host changes.
+      const stat = statSync(path, { throwIfNoEntry: false });
+      return `${name} ${stat?.ino} ${stat?.ctimeMs}`;
     })
     .join();
 

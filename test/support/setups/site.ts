@@ -1,6 +1,8 @@
 import { expect, onTestFinished } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { isPlanBlocked, planPage } from '../../../source/change/describe/plan.ts';
+import { isRollingBack } from '../../../source/change/engine/rollback.ts';
+import { planContent } from '../../../source/change/review/plan-content.ts';
 import { preparePlan } from '../../../source/cli/change/prepare-plan.ts';
 import { wantsLink } from '../../../source/demo/machine/files.ts';
 import { parseWeaverOptions } from '../../../source/demo/machine/launch.ts';
@@ -51,14 +53,16 @@ const startPeers = async (testbed: Testbed, setup: Setup, change: Files): Promis
   await testbed.pass(20_000);
 };
 
-/** Three peers that start weave in this way, and the spare h4. Only the real scripts can read and edit such files. */
-export const siteWith = async (setup: Setup, change: Files = (files) => files) => {
+/** A site of four hosts that run the real scripts. `scenario` sets them up. */
+export const scriptedSite = async (
+  scenario: (testbed: Testbed) => Promise<void>,
+  counts: { readonly peers: number; readonly spares: number },
+) => {
   const kind = openRealScripts();
   onTestFinished(kind.close);
   const site = await openMemorySite({
-    scenario: (testbed) => startPeers(testbed, setup, change),
-    peers: 4,
-    spares: 0,
+    scenario,
+    ...counts,
     addressOf: (n) => loopbackAddress(`h${n}`),
     kind,
   });
@@ -73,12 +77,17 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   const view = () => inConsole(({ session }) => session.snapshot().view);
 
   /** What `weave-console plan` prints. */
-  const planIn = async ({ session, ports }: Console, { kind, target, args }: Change) => {
+  const planIn = async ({ session, ports }: Console, { kind, target, newHosts = [], args }: Change) => {
     const { inventory, view } = session.snapshot();
     try {
-      const words = target === null ? [] : [target];
+      const words = target === null ? [] : [target, ...newHosts];
       const { procedure, context } = await preparePlan(inventory, view, { ...ports, kind, words, args });
-      return { isRefused: isPlanBlocked(procedure, context), text: planPage(procedure, context).join('\n') };
+      return {
+        isRefused: isPlanBlocked(procedure, context),
+        text: planPage(procedure, context).join('\n'),
+        content: planContent(procedure, context),
+        hasRollback: procedure.rollback !== undefined,
+      };
     } catch (error) {
       if (error instanceof UsageProblem) return { isRefused: true, text: error.message };
       throw error;
@@ -97,8 +106,27 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
       return { ...planned, log: last.log };
     });
 
+  /** Runs a change up to its last start of weave, and rolls it back. False if it is refused, or has no rollback. */
+  const rollBack = (request: Change) =>
+    inConsole(async (console) => {
+      const planned = await planIn(console, request);
+      if (planned.isRefused || !planned.hasRollback) return false;
+      const change = await begin(console, { ...request, reason: '' });
+      const starts = planned.content.steps.filter(({ commands }) =>
+        commands.some(({ says }) => /systemctl (?:re)?start/.test(says ?? '')),
+      );
+      const onVerifying = (step: string) => {
+        const isDue = step === starts.at(-1)?.id && !isRollingBack(change.snapshot().run);
+        if (isDue) change.send({ kind: 'roll-back' });
+      };
+      const { last } = await drive(change, { expects: ['*'], onVerifying }, console.process);
+      expect([isRollingBack(last.run), last.run.ended?.how]).toEqual([true, 'finished']);
+      return true;
+    });
+
   return {
     site,
+    rollBack,
     view,
     plan: (request: Change) => inConsole((console) => planIn(console, request)),
     attempt,
@@ -106,3 +134,7 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
     machine: (address: string) => testbed.machine(`h${addresses(4).indexOf(address) + 1}`),
   };
 };
+
+/** Three peers that start weave in this way, and the spare h4. Only the real scripts can read and edit such files. */
+export const siteWith = (setup: Setup, change: Files = (files) => files) =>
+  scriptedSite((testbed) => startPeers(testbed, setup, change), { peers: 4, spares: 0 });
