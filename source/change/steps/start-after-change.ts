@@ -5,7 +5,7 @@ import { withSecretsRevealed } from '../../host/predicted-facts.ts';
 import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
 import { fileObstacle } from '../../host/startup/file-obstacles.ts';
 import { labelObstacle } from '../../host/startup/install-obstacles.ts';
-import { launchObstacle } from '../../host/startup/launch-obstacles.ts';
+import { emptiedOptionObstacle, launchObstacle } from '../../host/startup/launch-obstacles.ts';
 import { nameObstacle, routeObstacle } from '../../host/startup/network-obstacles.ts';
 import { isGap, type Obstacle, type ObstacleResult } from '../../host/startup/obstacle.ts';
 import { portObstacle } from '../../host/startup/port-obstacles.ts';
@@ -53,6 +53,8 @@ function runsOutsideUnit(facts: HostFacts): boolean {
  */
 function obstaclesAfter(before: HostFacts, after: HostFacts, context: CheckContext): readonly Obstacle[] {
   if (after === before && !runsOutsideUnit(before)) return [];
+  const emptied = emptiedOptionObstacle(before, after);
+  if (emptied) return [emptied];
   return START_RULES.flatMap((rule): Obstacle | readonly [] => {
     const found = certainObstacle(rule, after, context);
     if (found === null) return [];

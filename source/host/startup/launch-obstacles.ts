@@ -7,6 +7,7 @@ import { parseLaunchArguments, parseLaunchOptions } from '../../weave/launch-arg
 import { SCRIPT_OPTION, whyContainerArgsFail, whyOptionInvalid } from '../../weave/valid-values.ts';
 import { formatIpv4, ipv4Range, isIpv4Range, rangesOverlap } from '../address.ts';
 import { listValue } from '../files/environment-file.ts';
+import { formatLocation } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { withSecretsRevealed } from '../predicted-facts.ts';
 import { isOlderVersion, isVersion, NEWEST_VERSION } from '../release.ts';
@@ -202,3 +203,23 @@ export const launchObstacle = (facts: HostFacts, subject = 'Weave'): Obstacle | 
     msg`Correct the entry, or write the complete list on every host: ${consoleCommand('adopt')}.`,
   );
 };
+
+/**
+ * Returns an obstacle if an edit empties the variable that an option takes its value from. systemd drops an empty `$NAME`,
+ * so the option would take the next word. That may be the IP range, without which weave discards its addresses.
+ */
+export function emptiedOptionObstacle(before: HostFacts, after: HostFacts): Obstacle | null {
+  const { options, launch } = analyzeStartup(withSecretsRevealed(after));
+  const isBare = (name: string) =>
+    launch?.words.some(({ start, end }) => launch.directive.value.slice(start, end) === `$${name}`);
+  const emptied = options.find(
+    ({ value, valueFrom }) =>
+      value === '' && valueFrom && isBare(valueFrom) && launchVariable(before, valueFrom),
+  );
+  if (!emptied || !launch) return null;
+  const words = clean(`--${emptied.option} $${emptied.valueFrom}`, 120);
+  return fatalObstacle(
+    (on) => msg`After this change, ${words} on ${on} would have no value, and take the next word for it.`,
+    `Take the option out of ${formatLocation(launch.directive)} first, and run systemctl daemon-reload.`,
+  );
+}

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process';
-import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { attempt } from '../../../source/base/attempt.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
@@ -24,15 +25,17 @@ type Shell = (machine: Machine, command: Command, input: string) => Promise<Resu
 const MODELLED = /^= (?:running|change|clock-ms|clock-s|pace) .*\n/gm;
 
 /** Returns a text that changes whenever a file in this folder does. */
-const stampOf = (folder: string): string =>
+const stampOf = (root: string, folder = root): string =>
   readdirSync(folder)
     .filter((name) => !['.world', 'proc', 'lock.json'].includes(name))
     .map((name) => {
       const path = join(folder, name);
-      if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return `${name} (${stampOf(path)})`;
-      // A link may lead to a file that another host changes.
-      const stat = statSync(path, { throwIfNoEntry: false });
-      return `${name} ${stat?.ino} ${stat?.ctimeMs}`;
+      if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory())
+        return `${name} (${stampOf(root, path)})`;
+      // A link may lead to a shared folder, in which other hosts change files and backups.
+      const real = attempt(() => realpathSync(path)) ?? path;
+      const stats = [real, dirname(real)].map((one) => statSync(one, { throwIfNoEntry: false }));
+      return `${name} ${stats[0]?.ino} ${stats[0]?.ctimeMs} ${real.startsWith(root) || stats[1]?.mtimeMs}`;
     })
     .join();
 

@@ -80,7 +80,7 @@ const trials: Readonly<Record<ChangeKind, Trial>> = {
     args: { typed: new Secret(NEW_PASSWORD) },
     needs: [{ password: 'none' }, ...inFile],
   },
-  'password-off': { target: null, needs: inFile },
+  'password-off': { target: null, needs: inFile.filter(({ password }) => password !== 'own-variable') },
   // The unit's own text and weave's options are what a sync is there to make the same.
   align: {
     target: h1,

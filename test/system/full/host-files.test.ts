@@ -196,6 +196,23 @@ describe('the result of a change', () => {
     expect(flat(await plan(adopt))).toMatch(/blocked: Weave can't start on [^:]*h2[^:]*: SELinux/);
   });
 
+  it.each([
+    [{ password: 'own-variable' }, { kind: 'password-off' }, '--password $NET_SECRET'],
+    [{ range: 'variable' }, { kind: 'set', args: { unset: ['RANGE'] } }, '--ipalloc-range $RANGE'],
+  ] as const)('blocks an edit that leaves an option without its value: %j', async (parts, change, words) => {
+    const { plan, attempt, machine } = await siteWith({ ...guide, ...parts });
+    const request = { ...change, target: null };
+    expect(flat(await plan(request))).toContain(
+      `blocked: After this change, ${words} on h1 h2 h3 would have no value`,
+    );
+    if (change.kind === 'set') return;
+    for (const { files } of [h1, h2, h3].map(machine))
+      files.write(UNIT, files.read(UNIT)?.replace(`${words} `, '') ?? '');
+    const followed = await attempt(request);
+    expect(followed.isRefused, followed.text).toBe(false);
+    expect(machine(h1).host.weaver?.options.password).toBeNull();
+  });
+
   it('blocks an adoption that would put a list of peers beside --resume', async () => {
     const { plan, machine } = await siteWith(guide);
     for (const { files } of [h1, h2, h3].map(machine)) {
