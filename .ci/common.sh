@@ -21,6 +21,7 @@ install_packages() {
   for tool in fish zsh tcsh git python3 shellcheck original-awk; do command -v $tool >/dev/null || missing+=("$tool"); done
   perl -MMonitoring::Plugin::Performance -e 1 2>/dev/null || missing+=(libmonitoring-plugin-perl)
   command -v sudo >/dev/null || missing+=(sudo)
+  command -v setfacl >/dev/null || missing+=(acl)
   command -v ip >/dev/null || missing+=(iproute2)
   command -v nft >/dev/null || missing+=(nftables)
   command -v iptables-legacy >/dev/null || missing+=(iptables)

@@ -30,7 +30,7 @@ export const patches: Readonly<Record<string, Patch>> = {
   // Its main file is UMD, whose imports esbuild can't follow.
   'jsonc-parser': { module: /^jsonc-parser$/, code: "export * from 'jsonc-parser/lib/esm/main.js';" },
 
-  // `atomically` takes one `write` for the whole. On a disk that is nearly full, half a config would replace the old one.
+  // `atomically` takes one `write` for the whole. On a disk that is nearly full, half a file would replace the old one.
   'atomically-short-write': {
     module: /^node:fs$/,
     importer: '/stubborn-fs/',

@@ -1,8 +1,8 @@
-import { existsSync, statSync } from 'node:fs';
-import { writeFileSync } from 'atomically';
+import { existsSync, realpathSync } from 'node:fs';
 import { decodeFile } from '../base/text/bytes.ts';
 import { fileLimits } from '../input/limits.ts';
 import { readBytes } from '../input/read-file.ts';
+import { createLike } from './shared-file.ts';
 
 // A cluster of format 1 lists `peers` and `spares` in place of `hosts`, and may name its `transport`. The field
 // `schema` doesn't tell the formats apart: it is 1 in both.
@@ -24,12 +24,16 @@ export const listedSpares = (entry: unknown): readonly string[] | undefined =>
 
 const hasFormat1 = (text: string): boolean => /"peers"\s*:\s*\[/.test(text);
 
-/** Copies a config aside if `newText` converts it, which loses who the spares were. No other copy is replaced. */
-export const backUpBeforeMigration = (file: string, newText: string): void => {
-  const bytes = readBytes(file, fileLimits.config);
-  if (!hasFormat1(decodeFile(bytes)) || hasFormat1(newText)) return;
+/**
+ * Copies a config aside if `newText` converts it, which loses who the spares were. Returns the path of the copy, or
+ * null. No other copy is replaced.
+ */
+export const backUpBeforeMigration = (path: string, newText: string): string | null => {
+  const bytes = readBytes(path, fileLimits.config);
+  if (!hasFormat1(decodeFile(bytes)) || hasFormat1(newText)) return null;
+  const file = realpathSync(path);
   let copy = `${file}.format-1`;
   for (let next = 2; existsSync(copy); next++) copy = `${file}.format-1.${next}`;
-  const { uid, gid, mode } = statSync(file);
-  writeFileSync(copy, bytes, { mode, chown: { uid, gid } });
+  createLike(file, copy, bytes);
+  return copy;
 };

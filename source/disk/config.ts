@@ -1,20 +1,20 @@
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import Conf, { type Options } from 'conf';
+import Conf from 'conf';
 import type { z } from 'zod';
 import { decodeFile } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { formatFieldPath } from '../base/text/json.ts';
 import { findJsonMistake } from '../base/text/json-mistake.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
-import { type FileLimit, fileLimits } from '../input/limits.ts';
+import { fileLimits } from '../input/limits.ts';
 import { checkFile, describeFileError, readBytes } from '../input/read-file.ts';
 import { listedSpares, migrateCluster } from './config-migration.ts';
 import { type ClusterConfig, type ConfigFile, configSchema } from './config-schema.ts';
 import { unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
-// Reads and validates the console's config, a JSON file of clusters that the package `conf` stores.
+// Reads and validates the console's config, a JSON file of clusters, through the package `conf`.
 
 const MAX_FIELD_LENGTH = 120;
 const MAX_PROBLEM_LENGTH = 200;
@@ -65,16 +65,16 @@ const reading = <T>(path: string, read: () => T): T | null => {
   } catch (error) {
     if (error instanceof UsageProblem) throw error;
     throw new ConfigUnchanged(
-      `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. ` +
+      `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed in it. ` +
         'Fix that, or name another file with --config.',
     );
   }
 };
 
 /** The limit of a config that is going to be saved, and so can't be a pipe. */
-export const savedConfigLimit = { ...fileLimits.config, pipeTime: undefined };
+const savedConfigLimit = { ...fileLimits.config, pipeTime: undefined };
 
-/** Reads the bytes of a config file for an editor; null if there is none. Throws UsageProblem. */
+/** Reads the bytes of a config file that is going to be saved; null if there is none. Throws UsageProblem. */
 export const readConfigFile = (path: string): Buffer | null =>
   reading(path, () => readBytes(path, savedConfigLimit));
 
@@ -96,7 +96,7 @@ const parseJson = (text: string, path: string): unknown => {
   if (typeof schema === 'number' && schema > 1)
     throw new ConfigUnchanged(
       `${path}: schema is ${schema}: a newer weave-console wrote this file, and this one reads 1.\n` +
-        'Nothing was changed. Update weave-console.',
+        'Nothing was changed in it. Update weave-console.',
     );
   return json;
 };
@@ -113,7 +113,7 @@ const validate = (json: unknown, path: string): ConfigFile => {
 export type UncheckedConfig = { readonly schema: 1; readonly clusters: Readonly<Record<string, unknown>> };
 
 /** Parses the text of a config file, and validates all but the entries of its clusters. Throws UsageProblem. */
-const parseUncheckedConfig = (text: string, path: string): UncheckedConfig => {
+export const parseUncheckedConfig = (text: string, path: string): UncheckedConfig => {
   const json = parseJson(text, path) as UncheckedConfig | null;
   const clusters = json?.clusters;
   const hasEntries = typeof clusters === 'object' && clusters !== null && !Array.isArray(clusters);
@@ -146,20 +146,17 @@ export const configPath = (
   return join(env.XDG_CONFIG_HOME || join(home, '.config'), 'weave-console', 'config.json');
 };
 
-/** Opens the store of the config at `path`. If there is no such file, `conf` creates its folder. */
-export const openStore = (path: string, options: Options<UncheckedConfig>): Conf<UncheckedConfig> =>
-  new Conf({ cwd: dirname(path), configName: basename(path), fileExtension: '', ...options });
-
 /** Reads the config at `path`; null if there is none. Throws UsageProblem. */
-export const readConfig = (path: string, limit: FileLimit = fileLimits.config): UncheckedConfig | null =>
+const readConfig = (path: string): UncheckedConfig | null =>
   reading(path, () => {
+    const limit = fileLimits.config;
     // `conf` reads a file twice, without a limit and as UTF-8. So it can't take a pipe or a byte order mark.
     const parseBytes = () => parseUncheckedConfig(decodeFile(readBytes(path, limit)), path);
     if (!checkFile(path, limit).isFile()) return parseBytes();
     let parsed: UncheckedConfig | undefined;
     const deserialize = (text: string) =>
       (parsed ??= /^[\ufeff\ufffd]/.test(text) ? parseBytes() : parseUncheckedConfig(text, path));
-    return openStore(path, { deserialize }).store;
+    return new Conf({ cwd: dirname(path), configName: basename(path), fileExtension: '', deserialize }).store;
   });
 
 /**

@@ -15,7 +15,7 @@ export const describeFileError = (error: unknown): string =>
   clean(errorMessage(error), 400);
 
 /** Blocks this process for 10 ms, between two tries of something that another process holds up. */
-export const blockBriefly = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+const blockBriefly = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
 
 /** How long a pipe may be without a writer, in ms. A shell may start the writer after us. */
 const WRITER_TIME = 2_000;

@@ -73,6 +73,7 @@ function changePanel(
     ticket: isTypingTicket ? null : (planned?.reason ?? ''),
     log: change.log,
     lockExit: change.lockExit,
+    configAdvice: change.configAdvice,
     evidence: () => watchedEvidence({ lock, model }),
     keepsLog: !model.inventory.copy,
     starting: planned === null ? null : lock.busy,

@@ -38,6 +38,8 @@ export type ConsoleParts = {
   readonly onEntry?: (entry: JournalEntry) => void;
   /** Opens a journal that is kept, in place of `onEntry`. */
   readonly openJournal?: Parameters<typeof openChangeService>[0]['openJournal'];
+  /** Saves a new peer in its config. */
+  readonly onAdded?: (address: string) => void;
   readonly cluster: string;
   /** How often it polls, in ms. Default: by chance. */
   readonly interval?: number;
@@ -57,6 +59,7 @@ export const openConsole = ({
   hasLabels,
   tapOf,
   onEntry = () => {},
+  onAdded = () => {},
   openJournal = () => ({ earlier: [], append: onEntry, close: () => {} }),
   cluster,
   // Slow polling costs less, and gives the checks older facts.
@@ -130,7 +133,7 @@ export const openConsole = ({
     who,
     host: 'desk',
     version: '0.0.0',
-    onAdded: () => {},
+    onAdded,
   });
   const kill = () => {
     clock.isAlive = false;

@@ -126,6 +126,8 @@ export type PanelOptions = {
   /** What is being done to start a plan, such as taking the lock. */
   starting?: string | null;
   lockExit?: LockExit;
+  /** Why the config lacks the result of a finished change, and what to edit by hand. */
+  configAdvice?: readonly string[];
   log?: readonly JournalEntry[];
   /** False for a copy of a cluster, as in a rehearsal, whose log is discarded. */
   keepsLog?: boolean;
@@ -156,7 +158,10 @@ export const describeChange = (
   if (record !== null) {
     const current = reconcileRecord(record, evidence());
     const facts = noteFacts(current, log, (text) => renderForRun(run, text));
-    return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run), lockExit?.leftOn));
+    return renderPanel(
+      run,
+      endedPanel(current, facts, keepsLog, nextActions(run), lockExit?.leftOn, options.configAdvice),
+    );
   }
   const state =
     aheadPanel(run) ??

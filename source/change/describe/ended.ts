@@ -116,6 +116,7 @@ export const endedPanel = (
   keepsLog: boolean,
   next: readonly PanelAction[] = [],
   lockLeftOn: readonly HostAddress[] = [],
+  configAdvice: readonly string[] = [],
 ): DraftPanel => {
   const { problems, resume, managed } = record;
   const { kind, title, advice } = problems ? finishedWithProblems : endings[record.end];
@@ -129,6 +130,7 @@ export const endedPanel = (
 
   const lines = [...resultLines(record), ...record.notChecked.map((text) => line(text, { label: '· ' }))];
   if (lockLeftOn.length > 0) lines.push(leftLockLine(lockLeftOn));
+  if (configAdvice.length > 0) lines.push('', ...configAdvice.map((text) => line(text, { tone: 'warning' })));
   if (wasEndedHere && record.end !== 'moved-on' && record.stillStopped.length > 0)
     lines.push('', ...textLines(record.stillStopped));
   if (record.next.length > 0) lines.push('', ...textLines(record.next));

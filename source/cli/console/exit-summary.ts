@@ -140,7 +140,7 @@ function unfinishedLines({ lock }: ExitState, clusterOptions: ClusterOptions): r
   return [`A change of ${lock.record?.who} is unfinished.`, ...resumeAdvice(clusterOptions)];
 }
 
-function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: readonly string[]): ExitSummary {
+function summarizeFinished(run: Run, record: ChangeRecord | null, advice: readonly string[]): ExitSummary {
   const problems = record?.problems;
   const result = problems ? record.result : 'done';
   const lines: OutputLine[] = [`${fullTitle(run)}: ${result}.`];
@@ -148,7 +148,7 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   lines.push(...(record?.notChecked ?? []));
   if (record?.remember) lines.push(`Remember: ${record.remember}`);
   lines.push(...(record?.remaining ?? []).map((text) => `Left out: ${text}`), ...(record?.next ?? []));
-  lines.push(...(record?.stillStopped ?? []), logAdvice(run), ...lockLines);
+  lines.push(...(record?.stillStopped ?? []), logAdvice(run), ...advice);
   if (record) lines.push(...managedFilesAdvice(record));
   if (!problems) return { lines, code: exitCode.done };
   return { lines, code: problems.kind === 'untested' ? exitCode.resultUnknown : exitCode.degraded };
@@ -221,7 +221,8 @@ export function buildExitSummary(state: ExitState, clusterOptions: ClusterOption
 
   const { run } = model;
   const logged = buildChangeRecord(model.log);
-  if (run.ended?.how === 'finished') return summarizeFinished(run, logged, lockLines);
+  if (run.ended?.how === 'finished')
+    return summarizeFinished(run, logged, [...lockLines, ...(model.configAdvice ?? [])]);
 
   // The peers may know more than our log, as when a colleague has ended the change.
   const record = logged && reconcileRecord(logged, { lock, audits });

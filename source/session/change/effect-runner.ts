@@ -1,6 +1,4 @@
 import { createSerialHandler } from '../../base/queue.ts';
-import { cleanLines } from '../../base/text/clean.ts';
-import { errorMessage } from '../../base/text/formatting.ts';
 import type { EffectOf, LockState, Run, RunEffect, RunEvent } from '../../change/engine/run.ts';
 import { allSteps, currentStep, type RunUpdate } from '../../change/engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
@@ -24,8 +22,11 @@ import { createStepAnnouncer, type StepAnnouncer } from './step-announcer.ts';
 /** The lock, shells and log that are needed to change hosts. */
 type ChangingParts = HostAccess &
   LogFile & {
-    /** Updates the config. It runs before the lock is released, so that after a crash the change can be resumed. */
-    readonly onFinished: () => void;
+    /**
+     * Updates the config, and returns what kept it from that. It runs before the lock is released, so that after a crash
+     * the change can be resumed.
+     */
+    readonly onFinished: () => readonly string[];
   };
 
 type EffectRunnerParts = InspectorParts & {
@@ -48,16 +49,6 @@ const toLockState = ({ kind, why, result }: LockReport): LockState => {
 const sentSoFar = (run: Run, step: string): LockStep['sent'] => {
   if (run.sent.has(step)) return 'this';
   return hasChangedNothing(run) ? 'nothing' : 'earlier';
-};
-
-const updateConfig = (changing: ChangingParts | null, log: ChangeLog): void => {
-  try {
-    changing?.onFinished();
-  } catch (error) {
-    log.print(
-      cleanLines(`The change is done, but the config was not updated: ${errorMessage(error)}`, 10, 400),
-    );
-  }
 };
 
 const releasesLock = (run: Run): boolean =>
@@ -90,6 +81,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   let run = firstRun;
   let published: ChangeState;
   let lockExit: ChangeState['lockExit'];
+  let configAdvice: ChangeState['configAdvice'];
   /** Interrupts the command that was sent last. */
   let interruption = Promise.withResolvers<void>();
   const currentRun = () => run;
@@ -109,6 +101,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
       output: log.output(),
       reason,
       lockExit,
+      configAdvice,
       now: clock.now(),
     };
     emitter.emit();
@@ -139,7 +132,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
 
   const close = async (effect: EffectOf<'close'>): Promise<void> => {
     inspector.stop();
-    if (effect.how === 'finished') updateConfig(changing, log);
+    if (effect.how === 'finished') configAdvice = changing?.onFinished();
     log.writeEffect(effect);
     if (changing && releasesLock(run)) lockExit = 'releasing';
     lockExit = await leaveLock(run, changing, announcer, log);

@@ -54,6 +54,8 @@ export type ChangeState = {
   readonly reason: string;
   /** What has become of the lock, once the change has ended. */
   readonly lockExit?: LockExit;
+  /** Why the config lacks the result of a finished change, and what to edit by hand. */
+  readonly configAdvice?: readonly string[];
   readonly now: Millis;
 };
 

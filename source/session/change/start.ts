@@ -1,3 +1,4 @@
+import { cleanLines } from '../../base/text/clean.ts';
 import { errorMessage } from '../../base/text/formatting.ts';
 import { consoleCommand } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
@@ -75,15 +76,24 @@ const createSwitch = (begin: () => () => void) => {
 };
 
 /**
- * Calls `onAdded` for each host that a finished change has `added`, so that it is saved in the config. If the peers
- * know a host by another address than SSH does, `onAdded` gets that address too. After the creation of a cluster,
- * every host with a second address is reported, even if it is not in `added`.
+ * Saves the hosts that a finished change has `added` or moved in the config. If the peers know a host by another address
+ * than SSH does, `onAdded` gets that address too. After the creation of a cluster, every host with a second address is
+ * reported, even if it is not in `added`. Returns the lines about what could not be saved, which fails no change.
  */
-const reportNewPeers = (
-  { onAdded, session }: ChangeServiceParts,
+const updateConfig = (
+  { onAdded, onMoved, session }: ChangeServiceParts,
   { procedure, saved }: Run,
   added: readonly HostAddress[],
-): void => {
+): readonly string[] => {
+  // A set, since all hosts fail for the same cause.
+  const problems = new Set<string>();
+  const save = (update: () => void): void => {
+    try {
+      update();
+    } catch (error) {
+      for (const line of errorMessage(error).split('\n')) problems.add(line);
+    }
+  };
   const { peerList = [] } = changeState.read(saved);
   const isCreation = findProcedure(procedure.kind)?.members === 'new';
   const { hostOf } = session.snapshot().view.identities;
@@ -91,9 +101,14 @@ const reportNewPeers = (
     const id = host.address;
     if (!isCreation && !added.includes(id)) continue;
     const peersEntry = isCreation ? peerList.find((peer) => hostOf(peer) === id) : savedEntry(saved, id);
-    if (peersEntry && !isLoginAddress(host, peersEntry)) onAdded(id, hostPart(peersEntry));
-    else if (added.includes(id)) onAdded(id);
+    if (peersEntry && !isLoginAddress(host, peersEntry)) save(() => onAdded(id, hostPart(peersEntry)));
+    else if (added.includes(id)) save(() => onAdded(id));
   }
+  const { addressChange } = procedure;
+  if (addressChange) save(() => onMoved?.(addressChange));
+  if (problems.size === 0) return [];
+  const text = ['The change is done, but your config was not updated.', ...problems].join('\n');
+  return cleanLines(text, 500, 2_000);
 };
 
 /** Builds the log entry that says who starts or resumes which change, under the lock `record`. */
@@ -181,8 +196,7 @@ export const startLockedChange = async (
       onFinished: () => {
         const isTargetPeerNow = changesMembership ? running.effect === 'adds' : undefined;
         session.setChange({ ...running, isPeer: isTargetPeerNow });
-        reportNewPeers(parts, maintenance.snapshot().run, addedHosts(running));
-        if (procedure.addressChange) parts.onMoved?.(procedure.addressChange);
+        return updateConfig(parts, maintenance.snapshot().run, addedHosts(running));
       },
     },
     onEnded: () => {

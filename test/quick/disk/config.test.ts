@@ -260,6 +260,6 @@ describe('replaceConfig', () => {
     expect(replaceConfig(link, text, 'old')).toBe(false);
     expect(replaceConfig(link, text, '{}')).toBe(true);
     expect([readFileSync(real, 'utf8'), statSync(real).mode & 0o777]).toEqual([text, 0o640]);
-    expect(readdirSync(folder).filter((name) => /\.(tmp-.*|lock)$/.test(name))).toEqual([]);
+    expect(readdirSync(folder).filter((name) => name.includes('.draft-'))).toEqual([]);
   });
 });

@@ -2,15 +2,13 @@ import { execFile, execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
-import { editConfig } from '../../../source/cli/config.ts';
 import { loadConfig } from '../../../source/disk/config.ts';
 import { lastJournal, listJournals, loadJournal } from '../../../source/disk/journal.ts';
-import { addCluster, replaceConfig } from '../../../source/disk/save-config.ts';
+import { addCluster } from '../../../source/disk/save-config.ts';
 import { loadSnapshot } from '../../../source/disk/snapshot-file.ts';
 import { deadPeerFile, deadPeerText } from '../../support/program/snapshots.ts';
-import { needs } from '../../support/runner/requirements.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
 const { path: root, remove } = temporaryFolder();
@@ -36,7 +34,6 @@ const pipe = (text?: string): string => {
 const cluster = { hosts: [{ address: '127.0.0.11' }] };
 const config = { schema: 1, clusters: { zürich: cluster } };
 const text = JSON.stringify(config, null, 1);
-const newText = JSON.stringify(config);
 
 describe('a config', () => {
   it.each([
@@ -70,82 +67,6 @@ describe('a config', () => {
       expect(use).toThrow(UsageProblem);
       expect(use).toThrow(why);
     }
-  });
-});
-
-describe('saving a config', () => {
-  it.each([
-    ['config add', (path: string) => addCluster('test', cluster, path)],
-    ['config edit', (path: string) => editConfig(path, 'sed -i s/rich/test/')],
-  ])('by %s keeps owner, group and mode', needs('root'), (_, save) => {
-    const path = file(text);
-    fs.chownSync(path, 4321, 4322);
-    fs.chmodSync(path, 0o660);
-    save(path);
-    expect(fs.readFileSync(path, 'utf8')).toContain('test');
-    expect(fs.statSync(path)).toMatchObject({ uid: 4321, gid: 4322, mode: 0o100660 });
-  });
-
-  it('of another user, who lets everybody write it, keeps its owner', needs('root'), () => {
-    const shared = temporaryFolder();
-    onTestFinished(shared.remove);
-    const path = file(text, join(shared.path, 'config.json'));
-    for (const one of [shared.path, path]) fs.chmodSync(one, 0o777);
-    process.seteuid?.(4321);
-    try {
-      replaceConfig(path, newText, text);
-    } finally {
-      process.seteuid?.(0);
-    }
-    expect([fs.readFileSync(path, 'utf8'), fs.statSync(path).uid]).toEqual([newText, 0]);
-  });
-
-  it('keeps a symlink to a file that is not there yet', () => {
-    const folder = newFolder();
-    fs.symlinkSync(join(folder, 'real'), join(folder, 'link'));
-    replaceConfig(join(folder, 'link'), newText, null);
-    expect(fs.readFileSync(join(folder, 'real'), 'utf8')).toBe(newText);
-    expect(fs.readdirSync(folder)).toEqual(['link', 'real']);
-  });
-
-  it('removes a stale lock that is dated in the future', () => {
-    const path = file(text);
-    fs.utimesSync(file('', `${path}.lock`), 4e9, 4e9);
-    expect(replaceConfig(path, newText, text, 0)).toBe(true);
-  });
-
-  it('waits for another console that has just taken over the same stale lock', () => {
-    const path = file(text);
-    const lock = file('', `${path}.lock`);
-    const wait = () => {};
-    const takeOver = () => fs.renameSync(file('their lock'), lock);
-    const saveAndUnlock = () => {
-      expect(fs.readFileSync(lock, 'utf8')).toBe('their lock');
-      file('theirs', path);
-      fs.rmSync(lock);
-    };
-    // The clock is read after each look at the lock. The other console acts at these moments.
-    const otherConsole = [wait, takeOver, saveAndUnlock];
-    const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
-      otherConsole.shift()?.();
-      return 0;
-    });
-    onTestFinished(() => clock.mockRestore());
-    expect(replaceConfig(path, newText, text, 0)).toBe(false);
-    expect(fs.readFileSync(path, 'utf8')).toBe('theirs');
-  });
-
-  it('removes the locks of a console that died during a takeover', () => {
-    const path = file(text);
-    const locks = [file('', `${path}.lock`), file('', `${path}.lock.lock`)];
-    expect(replaceConfig(path, newText, text, 0)).toBe(true);
-    expect(locks.filter(fs.existsSync)).toEqual([]);
-  });
-
-  it('names a stale lock that it cannot remove', () => {
-    const path = file(text);
-    fs.mkdirSync(`${path}.lock`);
-    expect(() => replaceConfig(path, newText, text, 0)).toThrow(`${path}.lock can't be removed`);
   });
 });
 

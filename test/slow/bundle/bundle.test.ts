@@ -33,28 +33,46 @@ it('caches code that the next start accepts', () => {
   expect(start()).toBe(start());
 });
 
-it('keeps the old config if only a part of the new one fits on the disk', () => {
-  const config = `${path}/full.json`;
-  const add = (name: string, hosts: string) => [
-    `${path}/cli.js`,
-    'config',
-    'add',
-    name,
-    '--hosts',
-    hosts,
-    '--config',
-    config,
-  ];
-  node(...add('small', '127.0.0.2'));
-  const before = readFileSync(config, 'utf8');
-  const hosts = Array.from({ length: 100 }, (_, at) => `127.0.1.${at}`).join();
-  // No file may grow beyond 1 KiB.
-  const limited = ['-c', 'ulimit -f 1; exec "$@"', 'bash', process.execPath, ...add('large', hosts)];
-  const { stderr } = spawnSync('bash', limited, { encoding: 'utf8', env: { HOME: path } });
-  expect([readFileSync(config, 'utf8'), stderr]).toEqual([
-    before,
-    expect.stringContaining("can't be written"),
-  ]);
+describe('if only a part of a new file fits on the disk', () => {
+  /** Runs Node.js so that no file may grow beyond 1 KiB, and returns its errors. */
+  const onFullDisk = (args: readonly string[], env = {}) =>
+    spawnSync('bash', ['-c', 'ulimit -f 1; exec "$@"', 'bash', process.execPath, ...args], {
+      encoding: 'utf8',
+      env: { HOME: path, ...env },
+    }).stderr;
+
+  it.each([
+    { name: 'as usual', env: {} },
+    { name: 'in a snap', env: { SNAP: '/snap/node/current' } },
+  ])('the old config stays: $name', ({ name, env }) => {
+    const config = `${path}/${name}.json`;
+    const add = (cluster: string, hosts: string) => [
+      `${path}/cli.js`,
+      'config',
+      'add',
+      cluster,
+      '--hosts',
+      hosts,
+      '--config',
+      config,
+    ];
+    node(...add('small', '127.0.0.2'));
+    const before = readFileSync(config, 'utf8');
+    const hosts = Array.from({ length: 100 }, (_, at) => `127.0.1.${at}`).join();
+    expect(onFullDisk(add('large', hosts), env)).toContain("can't be saved: file too large");
+    expect(readFileSync(config, 'utf8')).toBe(before);
+  });
+
+  it('the patched atomically keeps the old file', async () => {
+    const file = `${path}/full/file`;
+    const contents = `import { writeFileSync } from 'atomically'; for (const text of ['old', 'new'.repeat(999)]) writeFileSync('${file}', text);`;
+    await bundle({}, `${path}/full`, {
+      stdin: { contents, resolveDir: '.' },
+      outExtension: { '.js': '.mjs' },
+    });
+    expect(onFullDisk([`${path}/full/stdin.mjs`])).toContain('EFBIG');
+    expect(readFileSync(file, 'utf8')).toBe('old');
+  });
 });
 
 describe('the patched string-width', () => {

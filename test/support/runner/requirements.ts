@@ -50,6 +50,7 @@ export const requirements = {
   tcsh: program('tcsh'),
   python3: program('python3'),
   sudo: program('sudo'),
+  setfacl: program('setfacl', 'acl'),
   nslookup: program('nslookup', 'bind9-dnsutils'),
   'Monitoring::Plugin': {
     isMet: () => succeeds('perl -MMonitoring::Plugin::Performance -e 1'),

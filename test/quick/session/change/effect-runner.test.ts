@@ -114,7 +114,7 @@ const open = ({
       entries: [],
       resume: '',
       append: () => {},
-      onFinished: () => {},
+      onFinished: () => [],
     },
     onEnded: () => {},
   });
