@@ -23,12 +23,12 @@ Exit codes:
   1  the command failed, or nothing was found
   2  wrong options, config or login
   3  there are findings, or a change is unfinished (status); a check blocks
-     the change (plan); the plan no longer holds (apply); traffic fails;
+     the change; the plan no longer holds (apply); traffic fails;
      a change has finished, but left a problem
   4  no quorum, or prime is waiting
   5  no peer answers
-  6  locked, or a change is unfinished (lock, unlock, plan, apply, prime)
-  7  stopped before the end
+  6  locked, or a change is unfinished (lock, unlock, plan, resume, a change)
+  7  stopped before the end, cancelled or rolled back
   8  result unknown, or a reading failed (status); a change has finished,
      but could not prove the traffic of a member`;
 

@@ -233,9 +233,13 @@ export const editField =
 
 /**
  * The screen on which the console opens. With `request`, it opens the plan of that change; with `resumes`,
- * the unfinished one.
+ * the unfinished one. With `chooses`, a person picks the host of that change on the screen.
  */
-export type Opening = Screen & { readonly request?: ChangeRequest; readonly resumes?: boolean };
+export type Opening = Screen & {
+  readonly request?: ChangeRequest;
+  readonly resumes?: boolean;
+  readonly chooses?: ChangeRequest;
+};
 
 /** Returns the initial state with this screen open on top of the dashboard; without one, the dashboard itself. */
 export const initialStateAt = (at?: Screen): UiState =>

@@ -165,6 +165,10 @@ function describeConfirmations(run: Run, tasks: readonly Task[]): string {
   return `You confirm each of the ${tasks.length} steps.`;
 }
 
+/** Whether a plan would change anything. Otherwise it can't be started. */
+export const hasWork = (run: Run): boolean =>
+  tasksToConfirm(buildTasks(run)).length > 0 || changesLocalConfig(run);
+
 /**
  * Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed.
  * `openFindings` are the lines about what is critical in the cluster now.
@@ -183,12 +187,16 @@ export const planPanel = (run: Run, ticket: string | null, openFindings: readonl
   ];
   if (ticket !== null) lines.push(line(`Ticket or reason: ${ticket || 'none'}`, ticket ? {} : { short: '' }));
 
-  const hasWork = tasks.length > 0 || changesLocalConfig(run);
   const allActions = [
     panelAction('yes', 'start (locks out other changes)', 'start'),
     panelAction('ticket', 'enter a ticket', 'ticket'),
     cancelAction,
     ...choiceAction(run),
   ];
-  return panel('plan', ['plan', 'nothing has changed yet'], lines, hasWork ? allActions : [cancelAction]);
+  return panel(
+    'plan',
+    ['plan', 'nothing has changed yet'],
+    lines,
+    hasWork(run) ? allActions : [cancelAction],
+  );
 };

@@ -146,7 +146,7 @@ const openConsoleForChange = async (
   const choosesSyncSource = kind === syncConfig.kind && hosts.length === 0;
   const words = choosesSyncSource ? [] : hostWords(typed, inventory);
   refuseReadOnly(cluster, options);
-  if (choosesSyncSource) return open({ screen: 'config' });
+  if (choosesSyncSource) return open({ screen: 'config', chooses: { kind, target: null, reason } });
 
   // Reject unknown hosts before the console opens: first in the change's own arguments, then among its targets.
   const findHost = (name: string) => findTargetForConsole(kind, name, cluster);

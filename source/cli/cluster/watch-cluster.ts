@@ -19,7 +19,9 @@ import { createConnectionTester } from '../../session/traffic/test-connection.ts
 import { createTrafficTester, type TrafficTester } from '../../session/traffic/test-traffic.ts';
 import { createQuestions } from '../../ssh/login/questions.ts';
 import type { ClusterProps } from '../../ui/run.tsx';
+import type { Opening } from '../../ui/ui-state.ts';
 import { buildExitSummary, trackLastChange } from '../console/exit-summary.ts';
+import { followNamedChange } from '../console/named-change.ts';
 import type { Terminal } from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
 import { resolveTargetInConsole } from '../find/find-host.ts';
@@ -39,6 +41,8 @@ export type WatchOptions = {
    * real: a demo, a rehearsal or a snapshot.
    */
   readonly clusterOptions: string | null;
+  /** The first screen of its console. The default is the dashboard. */
+  readonly opening?: Opening;
 };
 
 /**
@@ -123,7 +127,7 @@ function openGrowingSession(
 /** Connects to a cluster and starts to poll it. The caller must stop its session. */
 export const watchCluster = async (
   cluster: Cluster,
-  { faults, clusterOptions, connections: given }: WatchOptions,
+  { faults, clusterOptions, opening, connections: given }: WatchOptions,
 ): Promise<WatchedCluster> => {
   const { inventory, save, sharedAnswers } = cluster;
   const questions = createQuestions();
@@ -159,13 +163,16 @@ export const watchCluster = async (
   const changes = inventory.readOnly
     ? null
     : trackLastChange(createChangeService(connections, session, cluster, howToResume, keepTraffic));
+  const namesChange = opening?.request || opening?.chooses || opening?.resumes;
+  const named = changes && namesChange ? followNamedChange(changes.service, opening) : null;
+  const service = (named ?? changes)?.service ?? null;
   const lockViewer = watchPeerLocks(parts.clock);
   const readLockWithoutService = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read, lockViewer));
   };
   const readLastRecord = () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
-  const readCurrentLock = changes?.service.lock ?? readLockWithoutService;
+  const readCurrentLock = service?.lock ?? readLockWithoutService;
 
   return {
     session,
@@ -176,7 +183,9 @@ export const watchCluster = async (
       return {
         session,
         faults: faults ?? null,
-        service: changes?.service ?? null,
+        service,
+        opening,
+        onOpeningTried: named?.onOpeningTried,
         readLock: readCurrentLock,
         // The logs of a demo are about earlier demos.
         lastRecord: isReal ? readLastRecord() : null,
@@ -205,7 +214,8 @@ export const watchCluster = async (
       const { view } = session.snapshot();
       const namesOtherHost = isReal && view.naming !== inventory.naming;
       const options = (namesOtherHost && view.naming) || clusterOptions;
-      return buildExitSummary({ ...lastChangeAndLock, audits: auditLogs(view) }, options);
+      const summary = buildExitSummary({ ...lastChangeAndLock, audits: auditLogs(view) }, options);
+      return named?.summarize(summary, view) ?? summary;
     },
   };
 };

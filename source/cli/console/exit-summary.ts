@@ -116,7 +116,7 @@ const describeInterruptedStep = (
 };
 
 /** The lines that the console prints when it exits, and its exit code. */
-type ExitSummary = { readonly lines: readonly OutputLine[]; readonly code: number };
+export type ExitSummary = { readonly lines: readonly OutputLine[]; readonly code: number };
 
 /** The options that select the cluster in printed commands; null on a demo cluster. */
 type ClusterOptions = string | null;

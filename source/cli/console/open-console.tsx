@@ -1,7 +1,6 @@
 import { constants } from 'node:os';
 import { systemClock } from '../../disk/clock.ts';
 import type { ClusterProps, TerminalProps } from '../../ui/run.tsx';
-import type { Opening } from '../../ui/ui-state.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type WatchOptions, watchCluster } from '../cluster/watch-cluster.ts';
 import { openShell } from './shell.ts';
@@ -63,8 +62,6 @@ export const runUntilQuit = async ({ show, report, stop }: FullScreen): Promise<
 type ConsoleOptions = WatchOptions & {
   /** Runs at the end, also after a signal, instead of printing what is unfinished. */
   readonly onLeave?: () => Promise<void>;
-  /** The first screen. The default is the dashboard. */
-  readonly opening?: Opening;
 };
 
 /**
@@ -74,13 +71,13 @@ type ConsoleOptions = WatchOptions & {
 export const openConsole = async (
   cluster: Cluster,
   terminal: Terminal,
-  { opening, onLeave, ...options }: ConsoleOptions,
+  { onLeave, ...options }: ConsoleOptions,
 ): Promise<number> => {
   const watched = await watchCluster(cluster, options);
   return runUntilQuit({
     show: async (props, shell) => {
       const { runConsole } = await import('../../ui/run.tsx');
-      await runConsole({ ...props, ...watched.consoleProps(terminal, shell), opening });
+      await runConsole({ ...props, ...watched.consoleProps(terminal, shell) });
     },
     report: async () => {
       const { lines, code } = watched.exitSummary();

@@ -19,6 +19,8 @@ export type OpeningSources = Pick<ChangeSources, 'service' | 'questions'> & {
   readonly opening?: Opening;
   /** Resolves a name from the command line to the target of a change. Throws if there is none. */
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
+  /** Is told each try to open the requested plan, with the hosts that were found. The exit code depends on it. */
+  readonly onOpeningTried?: (request: ChangeRequest, wasRefused: boolean) => void;
 };
 
 /** The result by which a callback of `waitUntil` asks to be called again. */
@@ -31,9 +33,11 @@ const isLoggingIn = ({ poll }: HostState): boolean => {
 };
 
 /** Resolves the host names of a request and opens its plan. Resolves with why that failed, or with null. */
-const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, request: ChangeRequest) => {
+const tryToOpen = async (ui: Ui, sources: OpeningSources, request: ChangeRequest) => {
+  const { service, findTarget, onOpeningTried } = sources;
   const { kind, target, newHosts = [] } = request;
   let refusal: string | null = null;
+  let resolved = request;
   try {
     const [host = null, ...otherHosts] = await ui.maintenance.afterLogins(async () => {
       // Without a target, `prepare` only waits until it is known which hosts are peers.
@@ -44,10 +48,12 @@ const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, reques
     const onRefused = (text: string) => {
       refusal = text;
     };
-    await openChangePlan(ui, { ...request, target: host, newHosts: otherHosts }, onRefused);
+    resolved = { ...request, target: host, newHosts: otherHosts };
+    await openChangePlan(ui, resolved, onRefused);
   } catch (error) {
     refusal = errorMessage(error);
   }
+  onOpeningTried?.(resolved, refusal !== null);
   return refusal;
 };
 
