@@ -2,7 +2,7 @@ import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import { peerRecord } from './answers.ts';
-import { heldPeers, isHeld } from './report.ts';
+import { heartbeatAnswers, heldPeers, isHeld } from './report.ts';
 import {
   andThen,
   askPeer,
@@ -184,35 +184,37 @@ const scheduleReread = (state: LockState, peer: HostAddress): LockUpdate => [
 
 /**
  * Takes the next step towards having our current record on a peer: read its lock, then lease it, then write.
- * A foreign record is replaced only while we hold the cluster's lock, which proves that its writer does not.
+ * Where our record is not, somebody else may have ended our change. So it is written there only while we hold the lock.
  */
 const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): LockUpdate => {
   const hasRequestInFlight = voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening';
   if (hasRequestInFlight) return [state, []];
-  const hasLease = voter.lease.kind === 'live';
-  if (hasLease && voter.writtenRevision === state.revision) return [state, []];
-  const { expected, peerLock, retryAt } = voter;
+  const { lease, expected, peerLock, retryAt } = voter;
+  if (lease.kind === 'live' && voter.writtenRevision === state.revision) return [state, []];
   // Without an expected record, the peer's lock must be read first.
   if (expected === null) {
     if (now < retryAt) return [state, []];
     return askPeer(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
   }
-  // The other kinds are `absent` and `own`. Only a foreign record is expected by its exact checksum.
-  const replacesForeignRecord = expected.kind === 'exact';
-  if (replacesForeignRecord && !isHeld(state, now)) return scheduleReread(state, peer);
-  if (hasLease) return writeRecord(state, peer, expected);
+  const hasOurRecord = expected.kind === 'own';
+  if (!hasOurRecord && !isHeld(state, now)) return scheduleReread(state, peer);
+  if (lease.kind === 'live') {
+    // A paused VM can't trust its clock, so a majority must have answered since this lease has kept others out.
+    const mayWrite = hasOurRecord || heartbeatAnswers(state, [], lease.firstBeat).hasMajority;
+    return mayWrite ? writeRecord(state, peer, expected) : [state, []];
+  }
   const free = peerLock?.kind === 'seen' && peerLock.lease.kind === 'free';
   return free ? openLease(state, peer, now) : scheduleReread(state, peer);
 };
 
 /**
  * Runs the `held` phase: keeps the lock on all peers.
- * The lock is lost once our record was replaced on too many of them.
+ * The lock is lost once too few of them can still have our record.
  */
 const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate => {
-  const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
-  const spareVoterCount = state.voters.size - need;
-  if (replaced.length > spareVoterCount) {
+  const remaining = filterVoters(state, (voter) => !voter.replaced);
+  if (!areEnoughVoters(remaining, need, state.options)) {
+    const replaced = allVoters(state).filter((voter) => voter.replaced);
     const records = replaced.map(({ peerLock }) => peerRecord(peerLock)).filter((record) => record !== null);
     // Each takeover raises the record's epoch, so the highest one belongs to the new holder.
     const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;

@@ -43,14 +43,12 @@ const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Par
   if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return afterRead;
   const { record } = peerLock;
   const hasOurRecord = record.kind === 'record' && isOwnRecord(state, record.record);
-  const hasOtherRecord = !hasOurRecord && record.kind !== 'absent';
-  const wasOursRemoved = record.kind === 'absent' && voter.mayHoldRecord;
   return {
     ...afterRead,
     expected: expectedRecord(state, peerLock),
     mayHoldRecord: voter.mayHoldRecord || hasOurRecord,
     writtenRevision: hasOurRecord ? voter.writtenRevision : null,
-    replaced: hasOtherRecord || wasOursRemoved,
+    replaced: !hasOurRecord,
   };
 };
 
@@ -98,7 +96,8 @@ const voterAfterLeaseLine = (
       if (lease.kind !== 'opening') return {};
       // The lease started after our request, so the request counts as the first heartbeat.
       const { channel, since: provenAt } = lease;
-      return { lease: { kind: 'live', channel, provenAt, answered: 0, sent: [] }, problem: null };
+      const firstBeat = state.beat + 1;
+      return { lease: { kind: 'live', channel, provenAt, firstBeat, answered: 0, sent: [] }, problem: null };
     }
     case 'beat':
       return { lease: leaseAfterHeartbeat(lease, line.beat) };

@@ -47,6 +47,8 @@ export type Lease =
       readonly kind: 'live';
       readonly channel: number;
       readonly provenAt: Millis;
+      /** Number of the first heartbeat that is sent after the peer has granted the lease. */
+      readonly firstBeat: number;
       /** Number of the last answered heartbeat. */
       readonly answered: number;
       /** The heartbeats that have no answer yet. */
@@ -74,7 +76,7 @@ export type Voter = {
   readonly removing: boolean;
   /** Whether our record may be there: a write was sent and may have succeeded. */
   readonly mayHoldRecord: boolean;
-  /** Whether our record is gone, or a foreign one is in its place. */
+  /** Whether it has shown no record, or a foreign one, in the place of ours. */
   readonly replaced: boolean;
   /** The earliest time at which a holder tries this peer again. */
   readonly retryAt: Millis;

@@ -595,6 +595,11 @@ it.each([
     'anna sends unit-stop to h2',
   ],
   [
+    'a lock that was forced open stays lost while the links come back one by one',
+    'seed 1 peers 3 patient; 70s restart-all anna; ran:change#1 cut anna h1 25s; ran:change#1 cut anna h2 33s; ran:change#1 cut anna h3 41s; ran:change#1+12s unlock ben',
+    "anna's lock is lost",
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

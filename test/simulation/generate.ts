@@ -86,6 +86,12 @@ export const generate = (seed: number): Schedule => {
   /** A command waits on its host for longer than its console lives. */
   const outlived = (when: string) => [`${when} stall receiver 12s`, `${when} crash sender`];
 
+  /** A console is cut off until a colleague has ended its change, and its links come back one by one. */
+  const backOneByOne = (when: string) => [
+    ...shuffled().map((host, at) => `${when} cut anna ${host} ${25 + 8 * at}s`),
+    `${when}+12s ${pick('unlock', 'resume')} ben`,
+  ];
+
   const incidents: readonly ((when: string) => readonly string[])[] = [
     (when) => [`${when} ${pick('cut', 'cut', 'mute')} sender receiver ${pick('0s', time())}`],
     (when) => [`${when} ${hostFault(pick('receiver', peer()))}`],
@@ -137,5 +143,7 @@ export const generate = (seed: number): Schedule => {
     ),
     ...some(0.06, ...outlived(`sent:change#${1 + random.below(4)}`)),
   ];
-  return parseSchedule(lines.with(0, `${lines[0]}${namingTraits(seed)}`).join(';'));
+  const takenAway = some(0.06, ...backOneByOne(`ran:change#${1 + random.below(2)}`));
+  const header = `${lines[0]}${takenAway.length > 0 ? ' patient' : ''}${namingTraits(seed)}`;
+  return parseSchedule([...lines.with(0, header), ...takenAway].join(';'));
 };

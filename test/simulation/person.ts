@@ -41,6 +41,7 @@ export type Site = Cluster & {
   /** Whether the run has the trait `returns`. */
   readonly hasReturns: boolean;
   readonly isHasty: boolean;
+  readonly isPatient: boolean;
   /** Returns when the last fault so far is over. */
   readonly calmAt: () => number;
   /** Whether the run began with two clusters. */
@@ -223,7 +224,7 @@ export class Person {
       process,
       history,
       log,
-      patience: isStrict ? 90_000 : this.patience,
+      patience: isStrict || this.#site.isPatient ? 90_000 : this.patience,
       skips: !isStrict,
       isHasty: this.#site.isHasty,
       alwaysReboots: this.#site.hasReturns,

@@ -16,6 +16,12 @@ export const plants = {
     right: "import { majorityOf } from '../base/majority.ts';",
     wrong: 'const majorityOf = (count: number) => Math.ceil(count / 2);',
   },
+  // A console writes its record again on each peer where it has gone.
+  'lock-comes-back': {
+    file: 'source/lock/advance.ts',
+    right: "const hasOurRecord = expected.kind === 'own';",
+    wrong: "const hasOurRecord = expected.kind !== 'exact';",
+  },
   'no-fence': {
     file: 'source/session/change/send-commands.ts',
     right: 'fence.wrap(command)',

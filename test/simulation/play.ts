@@ -218,6 +218,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     hasColleague: traits.includes('colleague'),
     hasServices: traits.includes('services'),
     isHasty: traits.includes('hasty'),
+    isPatient: traits.includes('patient'),
     hasReturns: traits.includes('returns'),
     workloads,
     calmAt: () => calmAt,

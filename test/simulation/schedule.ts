@@ -189,7 +189,8 @@ export type Event = {
  * - `services`: operators wait for applications, and the run ends with its change.
  * - `returns`: with `services`, each maintenance has a reboot, and `cause-named` and `no-alarm` must hold.
  * - `hasty`: operators may answer a question that is asked ahead of its step.
- * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
+ * - `patient`: operators wait for 90 s before they pause a change that is stuck.
+ * - `strict`: they are as patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
 const traits = [
   'new',
@@ -204,6 +205,7 @@ const traits = [
   'services',
   'returns',
   'hasty',
+  'patient',
 ] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */

@@ -46,6 +46,7 @@ const searches: Record<
   readonly [invariant: string, seed: number]
 > = {
   'half-lock': ['locked', 25],
+  'lock-comes-back': ['locked', 57],
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
   'short-list': ['peers-kept', 44],

@@ -45,6 +45,13 @@ export type Turn = {
 /** A peer may have dropped a lease unnoticed, but none keeps it longer after a heartbeat. */
 const LEASE = 10_000;
 
+/** Whether the audit log of a host says that a later session has released the lock whose record is there. */
+const hasRecordOfEndedChange = (host: Host): boolean => {
+  const { id, epoch = 0 } = lockFileOn(host) ?? {};
+  const release = new RegExp(`^{"did":"released","id":"${id}","epoch":(\\d+)`);
+  return host.lock.log.some((note) => Number(release.exec(note)?.[1]) > epoch);
+};
+
 /** Judges each changing command when it is sent, when it starts on its host, and when it has run. */
 export const commandJudge = (hosts: readonly Host[], history: History, log: Log) => {
   const reclaimed = history.rmpeerHosts;
@@ -106,6 +113,8 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     const waived = hosts.filter((one) => turn.waived?.includes(one.address) && !locked.includes(one));
     if (!history.isMajority([...locked, ...waived], change.wish.target))
       log.violate('locked', `${what} was sent with the lock on ${named(locked)} only.`);
+    if (locked.some(hasRecordOfEndedChange))
+      log.violate('locked', `${what} was sent after somebody else had ended that change.`);
     if (waived.length > 0) history.waived.set(change.id, waived);
     let isFirst = false;
 

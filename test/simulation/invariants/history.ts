@@ -160,7 +160,7 @@ export class History {
 type LockFile = {
   readonly id: string;
   readonly session: string;
-
+  readonly epoch: number;
   readonly procedure: string;
   readonly peers: readonly string[];
   readonly step: { readonly sent: string } | null;

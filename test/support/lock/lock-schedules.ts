@@ -41,6 +41,7 @@ export const trySchedules = (count: number, { rude }: { readonly rude: boolean }
     'reboot',
     'freeze',
     'all',
+    'one-by-one',
     ...(rude ? ['rude'] : []),
   ];
   for (const kind of expected) expect(seen.get(kind) ?? 0, kind).toBeGreaterThan(count / 10);

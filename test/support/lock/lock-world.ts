@@ -53,6 +53,8 @@ class Actor {
   takeover: TakeoverConsent | null = null;
   alive = true;
   frozenUntil = 0;
+  /** Until then it waits for its links, and doesn't leave the lock. */
+  staysUntil = 0;
   tries = 0;
   wins = 0;
   channels = new Map<number, Channel>();
@@ -76,6 +78,8 @@ export class LockWorld {
   private readonly links = new Map<string, Link>();
   private readonly queue: { at: number; run: () => void }[] = [];
   private closing = false;
+  /** The starts of the records that have been on a majority, in that order. */
+  private readonly owners: string[] = [];
 
   constructor(plan: Plan) {
     this.plan = plan;
@@ -240,11 +244,13 @@ export class LockWorld {
     }
     at += this.random() * 3_000;
     const end = this.random();
-    this.later(at, () => {
+    const leave = (): void => {
       if (!same()) return;
-      if (end < 0.15 && this.now < CALM_AFTER) this.crash(actor);
+      if (this.now < actor.staysUntil) this.later(actor.staysUntil - this.now, leave);
+      else if (end < 0.15 && this.now < CALM_AFTER) this.crash(actor);
       else this.give(actor, { kind: 'leave', how: end < 0.3 && this.now < CALM_AFTER ? 'keep' : 'release' });
-    });
+    };
+    this.later(at, leave);
   }
 
   /** Whether this session may send a command to any peer now. */
@@ -287,14 +293,24 @@ export class LockWorld {
       'reboot',
       'freeze',
       'all',
+      'one-by-one',
       ...(this.plan.rude ? ['rude'] : []),
     ]);
     this.faults.push(kind);
     if (kind === 'freeze') actor.frozenUntil = Math.max(actor.frozenUntil, this.now + lasts);
     else if (kind === 'reboot') this.reboot(peer);
     else if (kind === 'all') for (const one of this.peers.keys()) this.cut(actor, one, 'silent', lasts);
+    else if (kind === 'one-by-one') this.cutHolder();
     else if (kind === 'rude') for (const one of this.peers.keys()) this.cut(actor, one, 'rude', lasts);
     else this.cut(actor, peer, kind as 'told' | 'silent', lasts);
+  }
+
+  /** The holder is away for long enough to be taken over, and its links come back one by one. */
+  private cutHolder(): void {
+    const holder = this.actors.find(({ state }) => state?.phase.kind === 'held');
+    if (holder === undefined) return;
+    holder.staysUntil = this.now + 45_000;
+    for (const peer of this.peers.keys()) this.cut(holder, peer, 'told', 15_000 + this.random() * 25_000);
   }
 
   private reboot(peer: string): void {
@@ -468,6 +484,7 @@ export class LockWorld {
             return;
           }
           const stdout = run();
+          this.checkOwner(actor, own.prefix);
           this.later(this.delay(), () => {
             const result = this.reaches(actor, effect.peer)
               ? parseSwapResult({ kind: 'exited', code: 0, stdout, stderr: '', took: 1 })
@@ -477,6 +494,14 @@ export class LockWorld {
         });
       }
     }
+  }
+
+  /** A session never gets its record onto a majority again, once another one has had a majority. */
+  private checkOwner({ name }: Actor, prefix: string): void {
+    const count = [...this.peers.values()].filter(({ record }) => record?.startsWith(prefix)).length;
+    if (count <= this.peers.size / 2 || this.owners.at(-1) === prefix) return;
+    if (this.owners.includes(prefix)) throw new Error(`${name} has got a lost lock back`);
+    this.owners.push(prefix);
   }
 
   /** Never two sessions that may send commands. Without `rude` faults also never two that think they hold the lock. */

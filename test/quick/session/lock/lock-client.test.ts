@@ -292,6 +292,68 @@ describe('holding the lock', () => {
   });
 });
 
+describe('a console whose links come back one by one', () => {
+  const five = ['p1', 'p2', 'p3', 'p4', 'p5'];
+  const setUp = async (away: readonly string[] = [], members = five) => {
+    shells = new Map(five.map((peer) => [peer, new LockShell(time.clock)]));
+    cut(...away);
+    const lock = await take({ peers: five, members }, clientOf(shells));
+    await lock.announce(step);
+    return { lock, news: newsOf(lock) };
+  };
+  /** Ben takes the change over on these peers, and ends it. */
+  const endElsewhere = async (reached: readonly string[], voters = five) => {
+    const others = othersShells();
+    for (const [peer, shell] of others) if (!reached.includes(peer)) shell.cut();
+    const ben = clientOf(others, 'other');
+    const { takeover: consent } = await ben.status(voters);
+    if (consent === null) throw new Error('nothing was left');
+    const lock = await take({ peers: voters, members: voters, takeover: { consent, step } }, ben);
+    await lock.leave('release');
+  };
+
+  it.each([
+    { name: 'on all peers', reached: five },
+    { name: 'on the peers that answer first', reached: ['p1', 'p2', 'p3'] },
+    { name: 'on the peers that answer last', reached: ['p3', 'p4', 'p5'] },
+    { name: 'on peers that never had its record', away: ['p1', 'p2'], reached: ['p1', 'p2', 'p5'] },
+    { name: 'by the members, without its new hosts', members: peers, reached: ['p2', 'p3'] },
+  ])('has lost a change that was ended $name', async ({ away, members, reached }) => {
+    const { lock, news } = await setUp(away, members);
+    cut(...five);
+    await time.advance(retry);
+    await endElsewhere(reached, members);
+    for (const peer of five) await back(peer);
+    expect([lock.report().result, news]).toEqual([{ kind: 'lost', to: null }, ['suspended', 'over']]);
+    for (const peer of reached) expect(at(peer).peer).toMatchObject(free);
+  });
+
+  it.each([
+    { name: 'a loss of its network', happens: () => {} },
+    { name: 'a reboot of all peers', happens: () => five.map((peer) => at(peer).reboot()) },
+    {
+      name: 'a reinstall of the two peers that answer first',
+      happens: () => ['p1', 'p2'].map((peer) => Object.assign(at(peer).peer, free)),
+    },
+  ])('holds the lock again after $name', async ({ happens }) => {
+    const { lock, news } = await setUp();
+    cut(...five);
+    happens();
+    for (const peer of five) await back(peer);
+    await time.advance(retry);
+    expect([lock.report().have, news]).toEqual([5, ['suspended', 'held']]);
+  });
+
+  it('does not trust leases that only its clock calls alive, as after a pause of its VM', async () => {
+    await setUp();
+    // No time has passed for the console, and only the link to p1 tells it that its lease is gone.
+    for (const peer of five) Object.assign(at(peer).peer, free);
+    cut('p1');
+    await back('p1');
+    expect(at('p1').peer.record).toBeNull();
+  });
+});
+
 describe('in a cluster of one peer', () => {
   it.each([
     ['is held again after a reboot', undefined, 'held'],
