@@ -33,14 +33,14 @@ export type FileMode = '600' | '640' | '644';
 /**
  * Builds the command that replaces an environment file, if its sha256 is still `base` (or `missing`).
  * `id` is the id of the change, and names the backup.
- * `mode` is for a new file; `private` also gives an existing one mode 600.
+ * `mode` is for a new file; `private` also gives an existing one mode 600, and `=644` mode 644.
  */
 export const writeEnvironmentFile = (
   file: WithFile,
   base: string,
   id: string,
   text: Secret,
-  mode: FileMode | 'private' = '600',
+  mode: FileMode | 'private' | `=${string}` = '600',
 ): Command<'changes'> =>
   editCommand(
     'write-environment',

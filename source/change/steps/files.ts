@@ -56,6 +56,8 @@ type FileEditOptions = {
   readonly text: (context: CheckContext) => string | null;
   /** Returns whether the file gets mode 600 even if it exists with another, because a secret is written into it. */
   readonly isPrivate?: (file: WrittenFile, context: CheckContext) => boolean;
+  /** Returns the mode that the file gets back, if any. */
+  readonly oldMode?: (context: CheckContext) => string | undefined;
   /**
    * The values that a person typed, and that are no secret. The diff shows them even if it would hide their
    * variable.
@@ -77,9 +79,9 @@ function redactedDiff(current: FileState, text: string, facts: HostFacts, typed:
   return fileDiff(before, after);
 }
 
-/** Adds the change from `oldMode` to 600 to the diff of a file. */
-function withModeChangeShown(file: WrittenFile, oldMode: string): WrittenFile {
-  const lines = [...file.diff.lines, `- (mode ${oldMode})`, '+ (mode 600)'];
+/** Adds the change from `oldMode` to `newMode` to the diff of a file. */
+function withModeChangeShown(file: WrittenFile, oldMode: string, newMode: string): WrittenFile {
+  const lines = [...file.diff.lines, `- (mode ${oldMode})`, `+ (mode ${newMode})`];
   return { ...file, diff: { ...file.diff, lines } };
 }
 
@@ -98,7 +100,7 @@ function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
 export const environmentFileEdit = (
   runId: string,
   peer: HostConfig,
-  { path, text: buildText, model, isPrivate, typed, isCopy }: FileEditOptions,
+  { path, text: buildText, model, isPrivate, oldMode, typed, isCopy }: FileEditOptions,
 ) => {
   const { address: id, environmentFile } = peer;
   const currentFile = (context: CheckContext) => {
@@ -115,8 +117,10 @@ export const environmentFileEdit = (
     if (text === null || !facts) return null;
     const newFile = { text: new Secret(text), diff: redactedDiff(current, text, facts, typed) };
     const isUnchanged = newFile.diff.lines.length === 0;
-    if (isUnchanged || !current.mode || current.mode === '600') return newFile;
-    return isPrivate?.(newFile, context) ? withModeChangeShown(newFile, current.mode) : newFile;
+    const mode = !isUnchanged && isPrivate?.(newFile, context) ? '600' : oldMode?.(context);
+    return current.mode && mode && mode !== current.mode
+      ? withModeChangeShown(newFile, current.mode, mode)
+      : newFile;
   });
 
   /** Whether the backup must be hidden, because a wildcard in a unit's `EnvironmentFile=` would match it. */
@@ -129,8 +133,10 @@ export const environmentFileEdit = (
     const newFile = written(context);
     const current = currentFile(context);
     if (newFile === null || current === undefined) return null;
+    const old = oldMode?.(context);
+    const usual = old ? (`=${old}` as const) : modeOfNewFile(newFile, model?.(context)?.file);
     // A numeric mode applies only to a new file. `private` also gives an existing one mode 600.
-    const mode = isPrivate?.(newFile, context) ? 'private' : modeOfNewFile(newFile, model?.(context)?.file);
+    const mode = isPrivate?.(newFile, context) ? 'private' : usual;
     return writeEnvironmentFile(
       { environmentFile: current.name, hidesBackup: hidesBackup(context, current) },
       // The host refuses the write if the file has changed since it was read.

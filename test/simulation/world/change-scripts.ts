@@ -25,9 +25,10 @@ const swapFile = (
   const [base, _size, ...lines] = input.split('\n');
   const [old, content, backup] = [files.read(path), lines.join('\n'), `${path}.weave-console-${id}`];
   if (base !== (old === null ? 'missing' : sha256(old))) return refuse(65, 'file-changed', path);
-  if (content === old && (mode !== 'private' || modeOf(files, path) === '600')) return result(0);
+  const exact = mode === 'private' ? '600' : /^=(.+)/.exec(mode ?? '')?.[1];
+  if (content === old && (!exact || modeOf(files, path) === exact)) return result(0);
   if (old !== null && !files.has(backup)) files.write(backup, old, 0o600);
-  if (mode === 'private') files.write(path, content, 0o600);
+  if (exact) files.write(path, content, Number.parseInt(exact, 8));
   else rewrite(files, path, content, mode);
   return result(0);
 };

@@ -214,6 +214,7 @@ const changeTour = async (by: 'script' | 'model') => {
     unit.unitEnableNow(peer),
     ...upgradeTour(peer),
     writeEnvironmentFile(peer, sha256(file), 'two', new Secret(`${file}WEAVE_PASSWORD='a b'\n`), 'private'),
+    writeEnvironmentFile(peer, sha256(`${file}WEAVE_PASSWORD='a b'\n`), 'two', new Secret(file), '=640'),
     unit.unitStart(peer),
     setBridgeMtu(peer, 1300),
     unit.unitRestart(peer),

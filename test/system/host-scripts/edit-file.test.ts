@@ -494,6 +494,17 @@ describe('a file that gets a secret', () => {
     ]);
   });
 
+  it('gets its old mode back behind its link, and keeps its owner', () => {
+    const real = `${at()}.real`;
+    writeFileSync(real, NEW, { mode: 0o600 });
+    if (root) chownSync(real, NOBODY, NOBODY);
+    symlinkSync(real, at());
+    const { uid, gid } = statSync(real);
+    expect(run(writeEnvironmentFile(peer(), digest(NEW), 'r1', new Secret(OLD), '=640')).status).toBe(0);
+    expect(statSync(real)).toMatchObject({ mode: 0o100640, uid, gid });
+    expect([lstatSync(at()).isSymbolicLink(), readFileSync(real, 'utf8')]).toEqual([true, OLD]);
+  });
+
   it('is created with mode 600', () => {
     expect(run(writeEnvironmentFile(peer(), 'missing', 'r1', new Secret(NEW), 'private')).status).toBe(0);
     expect(statSync(at()).mode & 0o777).toBe(0o600);

@@ -1,6 +1,6 @@
 # Replaces or creates a file, if it is still what the console has seen.
 #
-# Arguments: the file, id of the change, mode of a new file or `private`, and perhaps `hidden`.
+# Arguments: the file, id of the change, the mode (see lib/write.sh), and perhaps `hidden`.
 # Input:     the sha256 that the file must have (or `missing`), and the number of bytes, each on a line. Then the
 #            content.
 # Output and exit codes: see lib/edit.sh.

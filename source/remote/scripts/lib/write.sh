@@ -1,8 +1,8 @@
 # Adds `write_file` to lib/edit.sh, to replace $file in one rename.
 # `refuse CODE REASON` ends the script: with 65 if the file is unchanged, and with 70 if it may have been replaced.
 #
-# A new file gets the mode $mode, and an existing file keeps its attributes. If $mode is `private`, either gets mode
-# 600, and an existing file keeps only its owner, its group and its SELinux label.
+# A new file gets the mode $mode, and an existing file keeps its attributes. If $mode is `=MODE`, or `private`
+# for `=600`, either gets that mode, and an existing file keeps only its owner, its group and its SELinux label.
 #
 # Input: after the line of lib/edit.sh, the number of bytes on one line, then the new content.
 # Uses:  from lib/edit.sh, $base (the expected sha256, or `missing`), $real (the file after symlinks), its $dir, $new
@@ -29,12 +29,13 @@ create_new() {
   rm -f -- "$new" 2>/dev/null
   # With -C the shell creates the file anew, and follows no symlink that somebody has put there.
   (set -C; : >"$new") 2>/dev/null || refuse 65 read-only "$dir"
+  [ "$mode" != private ] || mode='=600'
   if [ "$base" = missing ]; then
-    [ "$mode" = private ] || chmod -- "$mode" "$new" || refuse 65 no-attributes "$real"
-  elif [ "$mode" = private ]; then
-    # Whoever opened a copy with the old mode could still read the new content, so none is made.
+    chmod -- "${mode#=}" "$new" || refuse 65 no-attributes "$real"
+  elif [ "$mode" != "${mode#=}" ]; then
+    # No copy is made: whoever opens it under the wider of the two modes could read the content that is not for them.
     owner=$(attributes "$real" | { read -r _ u g; printf %s "$u:$g"; })
-    chown -- "$owner" "$new" && chmod -- 600 "$new" || refuse 65 no-attributes "$real"
+    chown -- "$owner" "$new" && chmod -- "${mode#=}" "$new" || refuse 65 no-attributes "$real"
   else
     copy_to "$new" || refuse 65 no-space "$new"
     has_attributes "$new" || refuse 65 no-attributes "$real"
