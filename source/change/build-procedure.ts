@@ -10,7 +10,6 @@ import { adoptHostLists } from './applications/host-lists.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { withAbsentPeersSaved } from './engine/absence.ts';
-import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
 import {
   type Checklist,
@@ -20,7 +19,7 @@ import {
   type ProcedureSpec,
   takesNewHosts,
 } from './procedure.ts';
-import type { SavedState } from './saved-state.ts';
+import { isRollingBack, type SavedState } from './saved-state.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { withObserverCheck } from './steps/observers.ts';

@@ -103,9 +103,15 @@ export const changeState = defineState({
   nextVersions: listField('versions'),
   /** Set once a person has chosen the procedure's rollback. */
   rollingBack: flagField(ROLLBACK_NOTE),
-  /** The peers whose weave the change had stopped or started when the rollback was chosen. */
+  /** The peers that a rollback restarts, because the change has stopped their weave or given it the new files. */
   restartedPeers: listField('restarted'),
+  /** Those of them whose turn had not passed its proof when the rollback was chosen. */
+  unprovedPeers: listField('unproved'),
 });
+
+/** Whether a run has switched to the steps of its procedure's `rollback`. */
+export const isRollingBack = ({ saved }: { readonly saved: SavedState }): boolean =>
+  changeState.read(saved).rollingBack === true;
 
 /** The saved state about the peer that a change removes. */
 export const removalState = defineState({

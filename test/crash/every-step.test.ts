@@ -69,6 +69,7 @@ it.each<Case>([
     'password anna',
   ],
   ['set, one peer at a time', 'peers 2 spares 0', '', 'set-rolling anna'],
+  ['the rollback of its turns', 'peers 3 spares 0', 'seen:stop#3 restore sender', 'set-rolling anna'],
   ['set, all together', 'peers 2 spares 0', '', 'set-together anna'],
   ['set of the MTU', 'peers 2 spares 0', '', 'set-mtu anna'],
   ['the rollback of an MTU', 'peers 2 spares 0', 'ran:unit-restart#2+1s restore sender', 'set-mtu anna'],
@@ -86,7 +87,7 @@ it.each<Case>([
     const scheduleWith = (...events: string[]) => strictSchedule(head, before, `90s ${change}`, ...events);
     const faultless = await play(parseSchedule(scheduleWith()));
     expect(faultless.violation).toBeNull();
-    expect(faultless.lines.some((line) => line.includes('comes to restore:'))).toBe(
+    expect(faultless.lines.some((line) => line.includes('comes to rollback-check'))).toBe(
       before.includes('restore'),
     );
     const moments = momentsIn(faultless);

@@ -247,7 +247,7 @@ it.each([
   [
     'a rollback keeps what a change wrote that was unlocked before',
     'seed 14550 peers 3; 70s set-rolling anna; sent:change#1 pause sender; sent:change#1+1s unlock cleo; sent:change#1+1s set-rolling cleo; ran:unit-start#1+1s restore sender',
-    'cleo comes to restart-back',
+    'cleo comes to stop-back:',
   ],
   [
     'the MTU is set again on a bridge that weave made with the old one before its restart',
@@ -520,9 +520,29 @@ it.each([
     'may be that of another host',
   ],
   [
+    'a rollback goes on although the only other peer was left out',
+    'seed 240 peers 3 spares 0 hasty; 0s replicas all; 70s set-rolling anna; seen:traffic#2 cut sender h2 20s; ran:unit-start#2+7s restore sender',
+    'comes to start-back:',
+  ],
+  [
+    'a rollback asks about a replica that a reboot has deleted in the interrupted turn',
+    'seed 47 peers 3 spares 0 services hasty; 0s service kv:majority:rm all; 100s set-rolling anna; ran:unit-stop#1+20s reboot h1 60s; ran:unit-start#2+40s restore anna',
+    'kv-1 on 10.0.0.1 was deleted',
+  ],
+  [
+    'a rollback begins with the peer whose replica is out',
+    'seed 68 peers 3 spares 0 services hasty; 0s service kv:majority:check all; 100s set-rolling anna; ran:unit-stop#2+2s hang-replica kv h1 900s; ran:unit-start#2+40s restore anna',
+    /comes to restore:10.0.0.3\n.* comes to set-back:10.0.0.1/,
+  ],
+  [
+    'a rollback is on record at once',
+    'seed 306 peers 3 spares 0 services hasty; 0s service kv:majority:check:unit:attach all; 0s hooks all; 0s drains all 3s; 100s set-rolling anna; ran:unit-stop#2+9s crash anna; ran:unit-stop#2+25s resume ben; ran:unit-start#2+7s restore anna',
+    'ben comes to stop-back:',
+  ],
+  [
     'a rollback that only half of the peers have on record is resumed as a rollback',
     'seed 10004092 peers 4 encrypted names; 70s password-off anna; ran:write-environment#1 mute sender h4,h3 90s; sent:change#1+0.1s restore sender',
-    'dora comes to restart-back',
+    'dora comes to restore:',
   ],
   [
     'a host can be added alone after an add of several was given up',

@@ -8,11 +8,11 @@ import { runChecks } from '../../source/change/checks/run-checks.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { outagesOf } from '../../source/change/engine/expected-outages.ts';
-import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
 import { allSteps, askedRun, currentStep } from '../../source/change/engine/run-update.ts';
+import { isRollingBack } from '../../source/change/saved-state.ts';
 import { beginsJob } from '../../source/change/steps/job.ts';
-import { receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
+import { ROLLBACK_CHECK_ID, receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { textOf } from '../support/plans/messages.ts';
 import type { Turn } from './invariants/commands.ts';
@@ -71,7 +71,8 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     // A yes for later steps ends at the first fault.
     // So does a wish to pause, and whoever then tries again has decided anew.
     if (['failed', 'uncertain'].includes(phase?.phase ?? '')) [turn.permits, turn.leftAt] = [[], undefined];
-    if (isRollingBack(run)) history.restored.add(turn.change.wish);
+    // A console that is killed in the first moment of a rollback has not got it on record.
+    if (isRollingBack(run) && step?.id !== ROLLBACK_CHECK_ID) history.restored.add(turn.change.wish);
     if (run.ended?.how === 'paused') history.paused(turn.change);
     const mayEnd = turn.givesUp || turn.hasGoneOn;
     if (run.isGivenUp && mayEnd) history.end(turn.change.id);

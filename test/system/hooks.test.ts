@@ -523,7 +523,7 @@ describe('in simulated time', () => {
     expect([(await drive(change, careless)).how, calls('h2')]).toEqual(['finished', TURN]);
   });
 
-  it('a rollback pays the debt, and restarts without ready', async () => {
+  it('a rollback pays the debt', async () => {
     const { install, calls } = await open();
     install('h1', 'after-start', 'exit 1');
     const change = await start('set', null, { settings: ['WEAVE_DEBUG=1'] });
@@ -531,7 +531,7 @@ describe('in simulated time', () => {
     install('h1', 'after-start');
     change.send({ kind: 'roll-back' });
     await drive(change, careless);
-    expect(calls('h1')).toBe('ready before-stop after-start before-stop after-start ready');
+    expect(calls('h1')).toBe('ready before-stop after-start ready before-stop after-start ready');
   });
 
   it('a reset of a stale peer waits for no hook', async () => {

@@ -232,8 +232,12 @@ const awaitAll = (passing: readonly OutApplication[], { saved }: CheckContext): 
     }),
   );
 
-/** Guards one stop against what nobody has accepted yet. */
-export const stopGuard = (own: readonly HostAddress[], peers: readonly HostAddress[]): Guard =>
+/** Guards one stop against what nobody has accepted yet. A repair waits for nothing, and so asks about more. */
+export const stopGuard = (
+  own: readonly HostAddress[],
+  peers: readonly HostAddress[],
+  isRepair = false,
+): Guard =>
   guard(
     'newly-out',
     peers,
@@ -242,10 +246,12 @@ export const stopGuard = (own: readonly HostAddress[], peers: readonly HostAddre
       const { absentPeers = [] } = changeState.read(saved);
       const present = peers.filter((id) => own.includes(id) || !absentPeers.includes(id));
       // A change may stop several hosts before it starts any, and its plan has announced that.
-      const looked = present.filter((id) => own.includes(id) || !isInTurn(saved, id));
+      const looked = present.filter((id) => own.includes(id) || isRepair || !isInTurn(saved, id));
       const isStopped = (id: HostAddress) =>
         !runsWeave(context, id) && savedOutages(saved).some(({ host, open }) => host === id && open);
-      const { out, unlisted, clients } = findRisks(context, [own], looked, findOutDuringChange);
+      const { out, unlisted, clients } = findRisks(context, [own], looked, (...given) =>
+        findOutDuringChange(...given, !isRepair),
+      );
       const drained = findDrained(
         context,
         [own],

@@ -175,11 +175,15 @@ export function findOut(
   });
 }
 
-/** The same within a change, where the comparison has the say about all that it follows. */
+/**
+ * The same within a change, where the comparison has the say about all that it follows. Unless the step `waits` for
+ * what may still come back, that is out, too.
+ */
 export function findOutDuringChange(
   context: CheckContext,
   host: HostAddress,
   atStake: readonly AtStake[],
+  waits = true,
 ): readonly OutApplication[] {
   const out = findOut(context, host, atStake);
   if (savedBaseline(context.saved, host)?.backAt === null) return out;
@@ -192,7 +196,7 @@ export function findOutDuringChange(
         !(state === 'back' && now.state === 'recovering'),
     );
   const unawaited = findMissing(context, host)
-    .filter(({ response }) => response === 'warn')
+    .filter(({ response }) => response === 'warn' || (response === 'wait' && !waits))
     .map(({ application, current, verdict }) => ({
       host,
       name: application.name,

@@ -60,7 +60,10 @@ export function owedUnits(
     (unit) => !isUp(unit) && failed.some(({ stops }) => stops.includes(unit.name)),
   );
   const unstarted = isOwn || isWeaveStopped(context, id) ? lookUp(stopped).filter((unit) => !isUp(unit)) : [];
-  return [...new Set([...unstarted, ...failed, ...heldBack])];
+  // Weave has gone down again after its turn in this change, and has taken them along.
+  const takenAlong =
+    writer === change.id && isWeaveStopped(context, id) ? services.filter((unit) => !isUp(unit)) : [];
+  return [...new Set([...unstarted, ...takenAlong, ...failed, ...heldBack])];
 }
 
 function candidatesOn(context: CheckContext, id: HostAddress): readonly RelatedUnit[] {

@@ -6,7 +6,7 @@ import { awaitsStop, findHook, runsHooks } from '../hooks/state.ts';
 import { changeState, defineState, flagField, listField, type SavedState, saveEach } from '../saved-state.ts';
 import { alsoChecking, alsoReading, alsoSaving } from '../steps/builders.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
-import { hostAddresses, type Step, trafficOf } from '../steps/step.ts';
+import { FINAL_CHECK_ID, hostAddresses, type Step, trafficOf } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,
@@ -95,7 +95,7 @@ export function replicaGuard(turn: Turn, site: Site): Safeguard | undefined {
   const { hosts, saved, change } = site;
   if (hosts.length === 0) return undefined;
   const own = turnHosts(turn);
-  const guard = stopGuard(own, hosts);
+  const guard = stopGuard(own, hosts, turn.isRepair);
   // A deletion leaves the list at this stop, so it is asked about even if only a later stop has anything at stake.
   const listed = (context: CheckContext) =>
     hosts.filter(
@@ -105,14 +105,14 @@ export function replicaGuard(turn: Turn, site: Site): Safeguard | undefined {
         !awaitsStop(context, id, change.id),
     );
   const awaited = (context: CheckContext) => listed(context).filter((id) => asksAbout(context, own, id));
-  // A restart of several at once is no turn, and may be the rollback for an application that has failed.
-  const waits =
-    startOf(turn) === turn.stop
-      ? []
-      : [
-          applicationsAreBack(saved, { ...site, hostsIn: awaited }),
-          nothingIsGone({ ...site, hostsIn: awaited }, listed),
-        ];
+  const watch = { ...site, hostsIn: awaited };
+  // A restart of several at once is no turn. A repair may be for an application that has failed, and so waits for
+  // none. But its stop forgets what is gone, on which a later turn may count.
+  const isTurn = startOf(turn) !== turn.stop || (turn.isRepair && own.length < hosts.length);
+  const waits = [
+    ...(isTurn && !turn.isRepair ? [applicationsAreBack(saved, watch)] : []),
+    ...(isTurn ? [nothingIsGone(watch, listed)] : []),
+  ];
   return {
     saveBefore: guard.accept,
     preconditions: [...waits, guard.check],
@@ -121,11 +121,18 @@ export function replicaGuard(turn: Turn, site: Site): Safeguard | undefined {
   };
 }
 
-/** Makes a step after a start wait for the applications. No question at the final check could prevent anything. */
-export function withWaitForApplications(step: Step, site: Site): Step {
+/**
+ * Makes a step after a start wait for the applications, except on the hosts `spared`. No question at the final check
+ * could prevent anything.
+ */
+export function withWaitForApplications(step: Step, site: Site, spared: readonly HostAddress[] = []): Step {
   const { hosts, saved } = site;
   if (hosts.length === 0) return step;
-  const watch = { ...site, hostsIn: (context: CheckContext) => hosts.filter((id) => hasList(context, id)) };
+  const listed = (context: CheckContext) => hosts.filter((id) => hasList(context, id));
+  const watch = {
+    ...site,
+    hostsIn: (context: CheckContext) => listed(context).filter((id) => !spared.includes(id)),
+  };
   const started = trafficOf(step)?.only;
   const { hasSlowOnes: takesTime } = siteState.read(saved);
   // The end of a job tells whether its applications had time to return and fail unseen.
@@ -140,7 +147,7 @@ export function withWaitForApplications(step: Step, site: Site): Step {
     preconditions: [
       ...step.preconditions,
       applicationsAreBack(saved, watch),
-      ...(started ? [nothingIsGone(watch)] : []),
+      ...(step.id === FINAL_CHECK_ID ? [] : [nothingIsGone({ ...site, hostsIn: listed })]),
     ],
     observe: (context, since) =>
       saveEach(hosts, (id) => ({ ...observeHost(context, id, since), ...noteWeaveIsBack(context, id) })),

@@ -8,7 +8,7 @@ import { acceptedText } from '../checks/result.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, withoutFields } from '../saved-state.ts';
-import { commandOf, type Step } from '../steps/step.ts';
+import { commandOf, ROLLBACK_CHECK_ID, type Step } from '../steps/step.ts';
 import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep } from './run-steps.ts';
@@ -151,7 +151,12 @@ export const resumeRun = (
   // to come, the pre-check must choose the host again.
   const startsAgain =
     recordedIndex < 0 || steps.slice(recordedIndex).some((one) => commandOf(one)?.file?.isCopy);
-  const at = startsAgain ? 0 : pastPreparations(steps, recordedIndex);
+  // The pre-check of a change would take the new state for the old one, so a rollback starts again at its own.
+  const first = Math.max(
+    0,
+    steps.findIndex((one) => one.id === ROLLBACK_CHECK_ID),
+  );
+  const at = startsAgain ? first : pastPreparations(steps, recordedIndex);
   const saved = startsAgain
     ? withoutFields(recordedState, changeState.write({ copySource: null }))
     : recordedState;

@@ -1,16 +1,12 @@
 import type { Millis } from '../../base/time.ts';
-import { changeState } from '../saved-state.ts';
-import { commandOf, type Step, startsWeave, stepHosts } from '../steps/step.ts';
+import { changeState, isRollingBack } from '../saved-state.ts';
+import { commandOf, ROLLBACK_CHECK_ID, type Step, startsWeave, stepHosts, trafficOf } from '../steps/step.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects } from './run-update.ts';
 import { hasChangedNothing } from './stop-rules.ts';
 
 // Switches a run to its procedure's `rollback`: a second list of steps, which undoes the unfinished work.
-
-/** Whether the run has switched to the steps of its procedure's `rollback`. */
-export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
-  changeState.read(saved).rollingBack === true;
 
 /**
  * Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no
@@ -32,27 +28,45 @@ const givenUpEntries = ({ sent, phases, at }: Run, { id }: Step): readonly RunJo
 };
 
 /**
- * Gives up the current step, and enters the first step of the procedure's `rollback`, which a person then
- * confirms. The lock is kept throughout, so that nobody else meets the broken cluster.
+ * Gives up the current step, and enters the first step of the procedure's `rollback`.
+ * The lock is kept throughout, so that nobody else meets the broken cluster.
  */
 export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
   const restarted = allSteps(run)
     .filter((earlier) => commandOf(earlier)?.weave && run.sent.has(earlier.id))
     .flatMap(stepHosts);
+  const unproved = allSteps(run)
+    .slice(run.at)
+    .flatMap((later) => restarted.find((id) => id === trafficOf(later)?.only) ?? []);
   const saved = {
     ...run.saved,
-    ...changeState.write({ rollingBack: true, restartedPeers: [...new Set(restarted)] }),
+    ...changeState.write({
+      rollingBack: true,
+      restartedPeers: [...new Set(restarted)],
+      unprovedPeers: unproved,
+    }),
   };
   // With `rollingBack` saved, the procedure returns the rollback's steps. They begin with the change's own pre-check,
-  // which doesn't run again, so the run continues at the first command.
+  // which doesn't run again, so the run continues at the rollback's own.
   const steps = run.procedure.steps(saved);
-  const at = steps.findIndex(({ action, prepares }) => action.kind === 'command' && !prepares);
+  const at = steps.findIndex(({ id }) => id === ROLLBACK_CHECK_ID);
   const phases = steps.map(
-    ({ prepares }, index): StepPhase =>
-      index < at && !prepares ? { phase: 'done', already: false } : { phase: 'waiting' },
+    (_, index): StepPhase => (index < at ? { phase: 'done', already: false } : { phase: 'waiting' }),
   );
   const [next, effects] = enterStep(
-    { ...run, saved, at, phases, confirmedGroup: null, pausing: false, ahead: undefined, answer: undefined },
+    // A step that both lists have, such as the trial of a pull, is no retry on the way back.
+    {
+      ...run,
+      saved,
+      at,
+      phases,
+      sent: new Set(),
+      skipping: new Map(),
+      confirmedGroup: null,
+      pausing: false,
+      ahead: undefined,
+      answer: undefined,
+    },
     now,
   );
   return withEffects(next, ...givenUpEntries(run, step).map(journalEffect), ...effects);

@@ -1,3 +1,4 @@
+import { isRollingBack } from '../saved-state.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps, currentStep } from './run-update.ts';
 
@@ -7,6 +8,7 @@ const notStarted: readonly StepPhase['phase'][] = ['waiting', 'checking', 'block
 
 /** Whether the run has sent no command and done no manual step, in this session or before. */
 export const hasChangedNothing = (run: Run): boolean =>
+  !isRollingBack(run) &&
   run.sent.size === 0 &&
   run.prepared.length === 0 &&
   allSteps(run).every(({ action }, index) => {

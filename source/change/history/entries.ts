@@ -13,7 +13,6 @@ import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeEnded } from '../applications/ended.ts';
 import { describeMissingApplications } from '../applications/problems.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
-import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
@@ -28,7 +27,7 @@ import {
 } from '../engine/titles.ts';
 import { hookOfDetour } from '../hooks/describe.ts';
 import { findProcedure } from '../procedures/index.ts';
-import { endState } from '../saved-state.ts';
+import { endState, isRollingBack } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
 import { describeDebts } from './debts.ts';

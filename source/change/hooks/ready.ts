@@ -7,7 +7,7 @@ import { savedOutages } from '../outages/outages.ts';
 import { alsoChecking } from '../steps/builders.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
 import type { Step } from '../steps/step.ts';
-import { type ChangeScope, type Turn, turnHosts } from '../steps/turn.ts';
+import { type ChangeScope, hostsAwaitingRepair, type Turn, turnHosts } from '../steps/turn.ts';
 import { hostsAreReady } from './checks.ts';
 import { activeHosts, mayRunWeave, occasionOf } from './state.ts';
 
@@ -39,6 +39,7 @@ export function readyGuard(turn: Turn, change: ChangeScope, announces: boolean):
 
 /** Makes the step that proves a turn wait for the hook `ready`. */
 export function withReadyHookAfter(step: Step, turn: Turn, change: ChangeScope): Step {
-  const ids = hostsWithReady(change);
+  const spared = hostsAwaitingRepair(turn, change);
+  const ids = hostsWithReady(change).filter((id) => !spared.includes(id));
   return ids.length === 0 ? step : alsoChecking(step, [hostsAreReady(ids, occasionOf(turn, change))]);
 }

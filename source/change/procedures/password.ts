@@ -23,18 +23,18 @@ import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, flagField, type SavedState } from '../saved-state.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
-import { editSettingsSteps } from '../steps/edit-settings.ts';
+import { captureFileModes, editSettingsSteps } from '../steps/edit-settings.ts';
 import { restartTogether } from '../steps/restart-together.ts';
+import { hostAddresses } from '../steps/step.ts';
+import { type NewPassword, passwordParams } from './params/password.ts';
+import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 import {
   captureForRollback,
   describeNoRollback,
   settingsRollbackSteps,
   undoByRollback,
   whenToRollBack,
-} from '../steps/settings-rollback.ts';
-import { hostAddresses } from '../steps/step.ts';
-import { type NewPassword, passwordParams } from './params/password.ts';
-import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
+} from './settings-rollback.ts';
 
 // The `password` command, which sets, changes or removes the password with which weave encrypts. It edits the
 // environment files of all peers, and then restarts them together. The password is kept out of the saved state, so much
@@ -141,6 +141,7 @@ const buildChecklist = (
   const members = unsortedMembers.toSorted((a, b) => compareNumerically(a.address, b.address));
   const all = hostAddresses(members);
   const { firstHostOf, captureFlag, firstHostIsRead, passwordToWrite } = passwordLookup(runId, all, password);
+  const { kind } = password ? setPassword : removePassword;
   const verb = password ? 'Write the new password' : 'Remove the password';
   const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
   const resultChecks = [passwordInUse(all), linksEncrypted(all, password !== null)];
@@ -154,6 +155,7 @@ const buildChecklist = (
     saveState: (context) => ({
       ...restart.saveState(context),
       ...captureForRollback(context, all),
+      ...(password && captureFileModes(context, members)),
     }),
   });
   const stepsFrom = (firstHost: string) => [
@@ -207,7 +209,7 @@ const buildChecklist = (
     rollback: {
       title: 'Roll back the change of the password',
       ...whenToRollBack,
-      steps: (saved) => [preCheckStep, ...settingsRollbackSteps(runId, members, saved)],
+      steps: (saved) => [preCheckStep, ...settingsRollbackSteps({ id: runId, kind, members }, saved)],
     },
   };
 };

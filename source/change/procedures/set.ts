@@ -26,17 +26,17 @@ import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, captureOtherMtus, currentMtu, mtuTurns, setMtuStep } from '../steps/mtu.ts';
 import type { TurnExtension } from '../steps/restart.ts';
 import { restartTogether } from '../steps/restart-together.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
+import type { ChecklistItem } from '../steps/turn.ts';
+import { type SettingsChange, setParams } from './params/set.ts';
+import { rollingRestart } from './rolling-restart.ts';
 import {
   captureForRollback,
   describeNoRollback,
   settingsRollbackSteps,
   undoByRollback,
   whenToRollBack,
-} from '../steps/settings-rollback.ts';
-import { hostAddresses, type Step } from '../steps/step.ts';
-import type { ChecklistItem } from '../steps/turn.ts';
-import { type SettingsChange, setParams } from './params/set.ts';
-import { rollingRestart } from './rolling-restart.ts';
+} from './settings-rollback.ts';
 
 // `set` changes variables in the environment files of all peers. Its "rollout" is how the new values take effect: by
 // a restart or reboot of one peer after the other, or by a restart of all peers together. The rollout `mtu` is a
@@ -260,8 +260,17 @@ const buildChecklist = (input: SetInput): Checklist => {
       ...whenToRollBack,
       title: `Roll back the change of ${names.join(' and ')}`,
       steps: (saved) => {
-        const mtuToRestore = mtu ? (setState.read(saved).oldMtu ?? 'default') : undefined;
-        return [preCheckStep, ...settingsRollbackSteps(runId, members, saved, mtuToRestore)];
+        const oldMtu = mtu ? (setState.read(saved).oldMtu ?? 'default') : undefined;
+        const changesPort = values.has('WEAVE_PORT');
+        const change = {
+          id: runId,
+          kind: setSettings.kind,
+          members,
+          isRolling,
+          changesPort,
+          oldMtu,
+        } as const;
+        return [preCheckStep, ...settingsRollbackSteps(change, saved)];
       },
     },
   };

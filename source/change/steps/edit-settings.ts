@@ -1,15 +1,21 @@
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import type { HostConfig } from '../../host/inventory.ts';
-import { type Assignments, restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
+import {
+  type Assignments,
+  hasBackup,
+  restoreBackup,
+  type SettingsEdit,
+} from '../../host/startup/settings-edit.ts';
 import { type Check, type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import { fileWritten } from '../checks/config/copied-files.ts';
 import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { whyNotEditable } from '../checks/membership/peer-lists.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
-import { hostAddresses, type Step } from './step.ts';
+import type { Step } from './step.ts';
 
 // Steps that edit variables in a peer's environment files, as `set` and `password` do, and steps that restore those
 // files from their backups in a rollback. None of them restarts weave, which reads the files only when it starts.
@@ -23,6 +29,8 @@ type EditOptions = Partial<Step> & {
   readonly edit: (context: CheckContext) => SettingsEdit | null;
   /** Returns whether a file with this text gets mode 600. */
   readonly isPrivate?: (text: string, context: CheckContext) => boolean;
+  /** Returns the mode that the file at this path gets back, if any. */
+  readonly oldMode?: (context: CheckContext, path: string) => string | undefined;
   /** The values of the edit that are no secret, which the diff shows. */
   readonly typed?: Assignments;
   /**
@@ -32,13 +40,18 @@ type EditOptions = Partial<Step> & {
   readonly editReads?: Check['reads'];
 };
 
+const pathsOf = ({ environmentFile, layout }: HostConfig) => [
+  environmentFile,
+  ...(layout?.environmentFiles ?? []),
+];
+
 /** Returns one step for each environment file of a peer. Those whose file stays as it is have nothing to do. */
 export const editSettingsSteps = (
   runId: string,
   peer: HostConfig,
-  { name, edit, isPrivate, typed, editReads = [], preconditions = [], ...overrides }: EditOptions,
+  { name, edit, isPrivate, oldMode, typed, editReads = [], preconditions = [], ...overrides }: EditOptions,
 ): readonly Step[] =>
-  [peer.environmentFile, ...(peer.layout?.environmentFiles ?? [])].map((path, index) => {
+  pathsOf(peer).map((path, index) => {
     const id = peer.address;
     const fileOf = (context: CheckContext) => findFile(lookUpHost(context, id).facts, path);
     const text = (context: CheckContext) => {
@@ -54,6 +67,7 @@ export const editSettingsSteps = (
       text,
       typed,
       isPrivate: (_, context) => mustBePrivate(context),
+      oldMode: (context) => oldMode?.(context, path),
     });
     const isEditable = hostCheck(
       id,
@@ -90,23 +104,48 @@ export const editSettingsSteps = (
     });
   });
 
-/** Returns the steps that bring back the files which the change `runId` has replaced. */
+/** Lines of `HOST FILE MODE` for the files that others than their owner may read. FILE counts in `pathsOf`. */
+const modeState = defineState({ lines: listField('old-modes') });
+
+/** Returns, as saved state, the modes that a password would take from the files. Their backups all have 600. */
+export function captureFileModes(context: CheckContext, members: readonly HostConfig[]): SavedState {
+  const lines = members.flatMap((peer) =>
+    pathsOf(peer).flatMap((path, index) => {
+      const mode = findFile(lookUpHost(context, peer.address).facts, path)?.mode;
+      return mode && mode !== '600' ? `${peer.address} ${index} ${mode}` : [];
+    }),
+  );
+  return lines.length > 0 ? modeState.write({ lines }) : {};
+}
+
+/** Returns the mode of a file before the change `runId`, if that has made it private. */
+function modeBefore(
+  context: CheckContext,
+  runId: string,
+  peer: HostConfig,
+  path: string,
+): string | undefined {
+  const { facts } = lookUpHost(context, peer.address);
+  const file = findFile(facts, path);
+  if (!facts || file?.mode !== '600' || !hasBackup(facts, runId, [file])) return undefined;
+  const saved = (modeState.read(context.saved).lines ?? []).map((line) => line.split(' '));
+  const [, , mode] =
+    saved.find(([id, index]) => id === peer.address && pathsOf(peer)[Number(index)] === path) ?? [];
+  return mode?.match(/^[0-7]{1,4}$/)?.[0];
+}
+
+/** Returns the steps that bring back the files which the change `runId` has replaced on a peer. */
 export const restoreSettingsSteps = (
   runId: string,
-  members: readonly HostConfig[],
-  overrides: Partial<Step>,
+  peer: HostConfig,
+  overrides: Partial<Step> & Pick<EditOptions, 'name'>,
 ): readonly Step[] =>
-  members
-    .flatMap((peer) =>
-      editSettingsSteps(runId, peer, {
-        name: 'restore',
-        title: msg`Restore the old file on ${hostRef(peer.address)}`,
-        label: 'restore old file',
-        edit: () => restoreBackup(runId),
-        editReads: readsOn([peer.address], 'backups'),
-        ifLeftOut: msg`Before weave starts on ${hostRef(peer.address)}, copy back its files that end in .weave-console-${runId}`,
-        ...overrides,
-      }),
-    )
-    // The user confirms all these steps at once, so the first step reads the facts of all hosts.
-    .map((restore, index) => (index > 0 ? restore : { ...restore, reads: readsOn(hostAddresses(members)) }));
+  editSettingsSteps(runId, peer, {
+    title: msg`Restore the old file on ${hostRef(peer.address)}`,
+    label: 'restore old file',
+    edit: () => restoreBackup(runId),
+    oldMode: (context, path) => modeBefore(context, runId, peer, path),
+    editReads: readsOn([peer.address], 'backups'),
+    ifLeftOut: msg`Before weave starts on ${hostRef(peer.address)}, copy back its files that end in .weave-console-${runId}`,
+    ...overrides,
+  });

@@ -57,6 +57,9 @@ const ringsAgree = (ids: readonly HostAddress[]) => sameRing(ids, { orNone: true
 /** Checks that weave runs on a host now, whether or not it starts at boot. */
 const runsNow = (id: HostAddress) => unitRuns(id, { atBoot: false });
 
+const restartsOf = (hosts: readonly HostConfig[], all: readonly HostAddress[]) =>
+  hosts.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
+
 /** Whether `systemctl restart` would leave the old weave running, or start units that are to stay as they are. */
 function needsStopAndStart(context: CheckContext, id: HostAddress): boolean {
   const applications = applicationsOn(context, id);
@@ -129,19 +132,34 @@ export const restartTogetherStep = (
   });
 };
 
+/** Returns the checks that `hosts` find each other and the rest of the peers `all` after a restart together. */
+export const checksBeforeJointRestart = (
+  hosts: readonly HostConfig[],
+  all: readonly HostAddress[],
+  newPort?: number,
+) => ({
+  comesBack: combineChecks(
+    symptomId('come-back'),
+    'Every peer comes back as it is',
+    restartsOf(hosts, all).flatMap((restart) => comeBackChecks(restart, { password: false })),
+  ),
+  startsOn: (ids: readonly HostAddress[]) => [
+    ...willStillStart(...ids),
+    linksComeBack(ids, all, { newPort }),
+    bridgeFits(ids),
+    scriptWorks(ids),
+  ],
+  samePassword: checkRule(passwordRule, all),
+});
+
 /**
  * Returns the parts of a procedure that restarts all peers at the same time. `ifLeftOut` says what would
  * become of a peer that is away.
  */
 export const restartTogether = (members: readonly HostConfig[], ifLeftOut: string, newPort?: number) => {
   const all = hostAddresses(members);
-  const restarts = members.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
   const nobodyIsAway = noPeerIsAway(all, ifLeftOut);
-  const comesBack = combineChecks(
-    symptomId('come-back'),
-    'Every peer comes back as it is',
-    restarts.flatMap((restart) => comeBackChecks(restart, { password: false })),
-  );
+  const { comesBack, startsOn, samePassword } = checksBeforeJointRestart(members, all, newPort);
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [
@@ -163,20 +181,11 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
       ].map((check) => unlessPeerIsAway(all, check)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
-    saveState: (context: CheckContext) => captureBeforeRestarts(context, restarts),
+    saveState: (context: CheckContext) => captureBeforeRestarts(context, restartsOf(members, all)),
     /** Returns the step of the restart. It runs only once every check has passed on every host. */
     step: ({ preconditions = [], ...overrides }: Partial<Step> = {}): Step =>
       restartTogetherStep(members, all, {
-        preconditions: [
-          nobodyIsAway,
-          comesBack,
-          ...willStillStart(...all),
-          linksComeBack(all, all, { newPort }),
-          bridgeFits(all),
-          scriptWorks(all),
-          checkRule(passwordRule, all),
-          ...preconditions,
-        ],
+        preconditions: [nobodyIsAway, comesBack, ...startsOn(all), samePassword, ...preconditions],
         ...overrides,
       }),
     /** The checks for the procedure's `finalCheck`. */

@@ -64,6 +64,8 @@ export type Restart = {
   readonly absent?: readonly HostAddress[];
   /** Set if several peers restart in turn. The step ids then name the peer: `stop:ADDRESS` instead of `stop`. */
   readonly isTurn?: true;
+  /** Set if the same change has restarted the peer before. Its host must not take that job for this one, so the ids differ. */
+  readonly isRollback?: true;
   /** Set if restarting weave is not enough. The manual step then asks for a reboot, and suggests no alternative. */
   readonly mustReboot?: boolean;
 };
@@ -72,8 +74,8 @@ export type Restart = {
 const sameRingIfAny = (ids: readonly HostAddress[]): Check => sameRing(ids, { orNone: true });
 
 /** Returns the id of a restart's step, with the peer's address if the change restarts several peers. */
-const stepId = (what: string, { peer, isTurn }: Restart): string =>
-  isTurn ? `${what}:${peer.address}` : what;
+const stepId = (what: string, { peer, isTurn, isRollback }: Restart): string =>
+  `${what}${isRollback ? '-back' : ''}${isTurn ? `:${peer.address}` : ''}`;
 
 /**
  * Returns the checks that these peers all answer, are linked, agree on the ring and have unique names, plus `more`.
@@ -179,7 +181,7 @@ export const restartTurn = (
     readonly extension?: (group: Step['group']) => TurnExtension;
   },
 ): Turn => {
-  const { peer, others } = restart;
+  const { peer, others, absent = [] } = restart;
   const id = peer.address;
   // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
   const isOneGroup = !pauseForReboot && !hostState.read(saved, id).wasStopped;
@@ -198,7 +200,7 @@ export const restartTurn = (
     ...(pauseForReboot && !mustReboot && rebootAsProof(id)),
     preconditions: [
       ...preconditions,
-      majorityRemainsWithout(id, others),
+      majorityRemainsWithout(id, [...others, ...absent]),
       ...stopChecks(restart),
       ...comeBackChecks(restart),
       ...willStillStart(id),

@@ -279,6 +279,9 @@ export const WORK_STEP_ID = 'work';
 
 export const PRE_CHECK_ID = 'preflight';
 
+/** The id of the step with which a rollback begins. */
+export const ROLLBACK_CHECK_ID = 'rollback-check';
+
 /** The id of a change's last step. A log names its steps only by their ids. */
 export const FINAL_CHECK_ID = 'summary';
 

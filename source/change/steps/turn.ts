@@ -20,6 +20,11 @@ export type Turn = {
   readonly start?: Step;
   /** Gives a new peer the ring. */
   readonly prime?: Step;
+  /**
+   * Set if its hosts are out of service, and the turn is to mend that. So it waits for no application and no hook
+   * `ready`, and no earlier turn waits for its hosts.
+   */
+  readonly isRepair?: boolean;
   /** The images with which weave starts, if the work changes them. */
   readonly images?: (context: CheckContext) => readonly string[];
 };
@@ -84,6 +89,10 @@ export const hostsOfTurns = (
   turns: readonly Turn[],
   matches: (turn: Turn) => unknown,
 ): readonly HostAddress[] => [...new Set(turns.filter(matches).flatMap(turnHosts))];
+
+/** Returns the hosts that stay out of service after a turn, until later ones repair them. */
+export const hostsAwaitingRepair = ({ stop }: Turn, { turns }: ChangeScope): readonly HostAddress[] =>
+  hostsOfTurns(turns.slice(turns.findIndex((one) => one.stop === stop) + 1), ({ isRepair }) => isRepair);
 
 export const restartedHosts = (turns: readonly Turn[]): readonly HostAddress[] =>
   hostsOfTurns(turns, isRestart);

@@ -2,17 +2,16 @@ import { replicaGuard } from '../applications/watch.ts';
 import { drainGuard } from '../hooks/before-stop.ts';
 import { readyGuard } from '../hooks/ready.ts';
 import { hostsToDrain } from '../hooks/state.ts';
-import { changeState } from '../saved-state.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
 import { type Turn, takesPeerOut } from '../steps/turn.ts';
 import type { Scope } from './scope.ts';
 
 // The guard of a turn: nothing is out on another host, and the hook `ready` passes.
 
-function waitsForReady(turn: Turn, { saved, beside }: Scope): boolean {
-  // A rollback may be what makes the hosts ready again, and a lockstep has already stopped the hosts before this one.
+function waitsForReady(turn: Turn, { beside }: Scope): boolean {
+  // A lockstep has already stopped the hosts before this one.
   const followsOtherStop = beside !== undefined && beside[0]?.stop?.id !== turn.stop?.id;
-  return takesPeerOut(turn) && !changeState.read(saved).rollingBack && !followsOtherStop;
+  return takesPeerOut(turn) && !turn.isRepair && !followsOtherStop;
 }
 
 /** Guards the stop of a turn, or the step that disables its unit. That one takes nothing away unless it needs the drain. */

@@ -11,8 +11,8 @@ import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transpor
 import { withReadyHookAfter } from '../hooks/ready.ts';
 import type { StepTraffic } from '../steps/action.ts';
 import { checkStep } from '../steps/builders.ts';
-import { commandOf, type Step } from '../steps/step.ts';
-import { isMaintenance, isRestart, type Turn } from '../steps/turn.ts';
+import { commandOf, type Step, startsWeave } from '../steps/step.ts';
+import { hostsAwaitingRepair, isMaintenance, isRestart, type Turn } from '../steps/turn.ts';
 import type { Scope, TrafficScope } from './scope.ts';
 
 // Proves that the network works at least as well after a turn as it did before the change.
@@ -80,10 +80,26 @@ const trafficTestStep = (
 export const trafficBeforeReturn = (turn: Turn, { traffic }: Scope): StepTraffic | undefined =>
   turn.start?.on && isMaintenance(turn) ? { hosts: traffic.after, only: turn.start.on } : undefined;
 
-/** Returns the step that ends a turn: traffic, applications and `ready`. Hosts that start together have the final check. */
+/** Returns the test of hosts that have restarted together, if a single peer's turn follows. Otherwise they have the final check. */
+function jointTestStep({ stop }: Turn, later: readonly Step[], { after }: TrafficScope): Step | undefined {
+  if (!stop || !startsWeave(stop) || !later.some(({ group }) => group?.isTurn)) return undefined;
+  return checkStep({
+    id: `traffic-after-${stop.id}`,
+    title: 'Test traffic',
+    why: 'The restarted peers must be back in service before another one stops.',
+    action: { kind: 'check-only', traffic: { hosts: after } },
+    preconditions: [trafficAsBefore, warnOfNewFallbacks],
+  });
+}
+
+/** Returns the step that ends a turn: traffic, applications and `ready`. */
 export function proofOf(turn: Turn, scope: Scope, later: readonly Step[]): Step | undefined {
   const { start } = turn;
-  if (!start?.on) return undefined;
-  const test = trafficTestStep(start.on, start, later, scope.traffic);
-  return isRestart(turn) ? withReadyHookAfter(withWaitForApplications(test, scope.site), turn, scope) : test;
+  const spared = hostsAwaitingRepair(turn, scope);
+  const traffic = { ...scope.traffic, after: scope.traffic.after.filter((id) => !spared.includes(id)) };
+  const test = start?.on
+    ? trafficTestStep(start.on, start, later, traffic)
+    : jointTestStep(turn, later, traffic);
+  if (test === undefined || !isRestart(turn)) return test;
+  return withReadyHookAfter(withWaitForApplications(test, scope.site, spared), turn, scope);
 }

@@ -96,6 +96,16 @@ export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileSt
 
 const hiddenBackupPath = (path: string, run: string): string => backupPath(path, run, /* isHidden */ true);
 
+/** `unitFiles` has an entry for each backup that was looked for. Without one, it is not known whether it exists. */
+const findBackup = (facts: HostFacts, { path }: FileState, run: string): FileState | undefined =>
+  facts.setup?.unitFiles.find(({ name }) =>
+    [backupPath(path, run), hiddenBackupPath(path, run)].includes(name),
+  );
+
+/** Whether the change with the id `run` has replaced one of these files. The host must have been read with its backups. */
+export const hasBackup = (facts: HostFacts, run: string, files = analyzeStartup(facts).files): boolean =>
+  files.some((file) => (findBackup(facts, file, run)?.state ?? 'missing') !== 'missing');
+
 /**
  * Returns the edit that brings back what a file was before the change with the id `run`.
  * The host must have been read with its backups.
@@ -103,10 +113,7 @@ const hiddenBackupPath = (path: string, run: string): string => backupPath(path,
 export const restoreBackup =
   (run: string): SettingsEdit =>
   (facts, file) => {
-    const usualPath = backupPath(file.path, run);
-    const hiddenPath = hiddenBackupPath(file.path, run);
-    // `unitFiles` has an entry for each backup that was looked for. Without one, it is not known whether it exists.
-    const backup = facts.setup?.unitFiles.find(({ name }) => name === usualPath || name === hiddenPath);
+    const backup = findBackup(facts, file, run);
     if (backup === undefined) return null;
     // If the backup is known not to exist, the change has not touched the file.
     const source = backup.state === 'missing' ? file : backup;

@@ -3,6 +3,7 @@ import { stateToRecord } from '../../change/engine/record-state.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { buildTasks, taskPosition } from '../../change/engine/tasks.ts';
 import { buildHandover } from '../../change/history/handover.ts';
+import { ROLLBACK_CHECK_ID } from '../../change/steps/step.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
@@ -23,7 +24,7 @@ const announceDelay: Millis = 1_000;
 export type StepAnnouncer = {
   /** Writes the step at once. Resolves with true once a majority of the peers has stored it. */
   readonly announce: (step: string, sent: LockStep['sent']) => Promise<boolean>;
-  /** Writes the step after a delay, unless another write comes first. The first step of a change is not delayed. */
+  /** Writes the step after a delay, unless another write comes first. The first step of a change or a rollback is not delayed. */
   readonly announceLater: (step: string, sent: LockStep['sent']) => void;
   /** Cancels a delayed write. */
   readonly cancel: () => void;
@@ -71,7 +72,7 @@ export const createStepAnnouncer = (
       cancelDelayed?.();
       latestStep = [step, sent];
       cancelDelayed = clock.after(
-        current().run.at === 0 ? 0 : announceDelay,
+        current().run.at === 0 || step === ROLLBACK_CHECK_ID ? 0 : announceDelay,
         () => void announce(step, sent),
       );
     },

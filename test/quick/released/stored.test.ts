@@ -61,6 +61,7 @@ describe('an unfinished change', () => {
     ['0.8.0-lists-on-hosts', 'work'],
     ['0.10.0-maintenance', 'work'],
     ['0.10.0-killed-in-drain', 'stop'],
+    ['0.11.0-rollback', 'rollback-check'],
   ])('%s resumes at the step %s', (name, step) => {
     const record = left(name);
     const procedure = buildProcedure(

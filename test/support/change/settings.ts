@@ -18,7 +18,9 @@ export const running = (site: AnySite) => machines(site).map(({ host }) => host.
 export const files = (site: AnySite) =>
   machines(site).map(({ files }) => files.read(hostPaths.environmentFile));
 export const restarts = (site: AnySite) =>
-  site.done.filter((line) => / systemctl (?:re)?start /.test(line)).map((line) => line.split(' ')[0]);
+  site.done
+    .filter((line) => / systemctl (?:re)?start (?:-- )?weave/.test(line))
+    .map((line) => line.split(' ')[0]);
 export const editAll = (site: AnySite, place: string, edit: (text: string) => string) => {
   for (const { files } of machines(site)) files.write(place, edit(files.read(place) ?? ''));
 };

@@ -1,8 +1,8 @@
 import { expect, onTestFinished } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { isPlanBlocked, planPage } from '../../../source/change/describe/plan.ts';
-import { isRollingBack } from '../../../source/change/engine/rollback.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';
+import { isRollingBack } from '../../../source/change/saved-state.ts';
 import { preparePlan } from '../../../source/cli/change/prepare-plan.ts';
 import { wantsLink } from '../../../source/demo/machine/files.ts';
 import { parseWeaverOptions } from '../../../source/demo/machine/launch.ts';

@@ -1,7 +1,8 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
+import { currentUnresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import { canRollBack } from '../../../source/change/engine/rollback.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import { waitUntil } from '../../../source/session/emitter.ts';
@@ -63,6 +64,9 @@ describe('password', () => {
 
   it('is rolled back under one question if a peer does not come back', async () => {
     const site = await openSite({ peers: 3 });
+    const paths = machines(site).map(({ files }) => files.path(hostPaths.environmentFile));
+    const modes = [0o600, 0o640, 0o644];
+    for (const [at, path] of paths.entries()) chmodSync(path, modes[at] ?? 0);
     const change = await begin(openConsole(), request('password'));
     await confirm(change, `password:${h1}`, { group: true });
     const { files: own } = site.demo.testbed.machine('h3');
@@ -85,7 +89,28 @@ describe('password', () => {
       title: 'Roll back the change of the password',
     });
     expect(files(site)).toEqual(three.map(() => environmentOf(three)));
+    expect(paths.map((path) => statSync(path).mode & 0o777)).toEqual(modes);
     expect(running(site).map((options) => options?.password)).toEqual([null, null, null]);
+  });
+
+  it('is not rolled back while a running peer lacks the image to start with', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole(), request('password'));
+    await confirm(change, `password:${h1}`, { group: true });
+    await confirm(change, 'restart');
+    await waitUntil(change, () => canRollBack(change.snapshot().run) || null);
+    Object.assign(site.demo.testbed.machine('h2'), { wasBare: true }).images.clear();
+    const newFiles = files(site);
+    await waitUntil(
+      change,
+      () => change.snapshot().run.context?.view.reports.every(({ report }) => report.encryption) || null,
+    );
+    change.send({ kind: 'roll-back' });
+    const refusal = await waitUntil(change, () => currentUnresolvedChecks(change.snapshot().run)[0] ?? null);
+    expect([textOf(refusal.because), files(site)]).toEqual([
+      expect.stringContaining('has no image'),
+      newFiles,
+    ]);
   });
 
   it('replaces a --password in PEERS', async () => {

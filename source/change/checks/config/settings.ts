@@ -216,10 +216,14 @@ export const hasValuesInUse = (context: CheckContext, id: HostAddress, values: A
  * Checks that the running weave has the new values. Its container doesn't show a user's own variable, such as OPTIONS,
  * so the check also requires that another start would change no launch option (`pendingSettings`).
  */
-export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): Check =>
+export const valuesInUse = (
+  ids: readonly HostAddress[],
+  values: Assignments,
+  which: 'new' | 'old' = 'new',
+): Check =>
   withReads(
     readsOn(ids, 'launch'),
-    check('values-in-use', msg`Weave on ${listHosts(ids)} runs with the new settings`, (context) =>
+    check('values-in-use', msg`Weave on ${listHosts(ids)} runs with the ${which} settings`, (context) =>
       checkFactsOfEach(context, ids, (facts, id) => {
         if (containerLaunch(facts) === null)
           return inconclusive(msg`What weave runs with on ${hostRef(id)} is not known.`);

@@ -78,6 +78,10 @@ const startOf = (context: CheckContext, id: HostAddress) => lookUpHost(context, 
 export const captureStarts = (context: CheckContext, step: string, ids: readonly HostAddress[]): SavedState =>
   startsState(step).write({ before: ids.flatMap((id) => startOf(context, id) ?? []) });
 
+/** Whether `captureStarts` was saved for the step with this id. */
+export const hasCapturedStarts = (saved: SavedState, step: string): boolean =>
+  startsState(step).read(saved).before !== undefined;
+
 /** Whether weave is known to have been started on this host since `captureStarts`. */
 export const wasStartedSince = (context: CheckContext, step: string, id: HostAddress): boolean => {
   const { before } = startsState(step).read(context.saved);

@@ -104,6 +104,18 @@ it('is repeated in each turn, by the peer and one other', () => {
   ]);
 });
 
+it.each([
+  ['before its files', 'rollback-check'],
+  ['at its restart', 'restart-back'],
+])('blocks the rollback of a password %s', (_, id) => {
+  const ids = five.map(traceAddress);
+  const saved = { 'rolling-back': ['yes'], restarted: ids, 'back-turns': [] };
+  const context = world(everywhere({ reaches: new Map(ids.map((one) => [one, 'timeout'])) }));
+  expect(runChecks(stepOf(changeOf('password', five), id, saved).preconditions, context)).toContainEqual(
+    expect.objectContaining({ check: 'links-return', level: 'block' }),
+  );
+});
+
 it('tries each peer from one other', () => {
   const asked = five.map(
     (name) => probeOptionsFor([stepOf(restart, 'preflight')], traceAddress(name), 0, world({})).ask,
