@@ -78,7 +78,7 @@ export type FileState = {
    * It helps to guess a password, so it never gets into logs or arguments.
    */
   readonly digest: string | null;
-  /** The permissions of the file. */
+  /** The permissions of the file, such as `640`. With a `+` after them, an ACL decides what its group may do. */
   readonly mode: string | null;
   readonly writable: boolean;
   /** Why this program can't edit the file, as in `sets PEERS more than once`. */
@@ -263,6 +263,10 @@ export const trafficPathOf = ({ path, bridge, firewall, conntrack }: HostFacts):
   firewall,
   conntrack,
 });
+
+/** Whether the last digit of a file's mode, which is for all other users, has the read bit. */
+export const isWorldReadable = ({ mode }: { readonly mode?: string | null }): boolean =>
+  /[4-7]\+?$/.test(mode ?? '');
 
 /** Whether a file begins with a byte order mark, which makes systemd misread its first line. */
 export const hasByteOrderMark = ({ flaws }: Pick<FileState, 'flaws'>): boolean =>

@@ -131,6 +131,7 @@ function modeBefore(
   const saved = (modeState.read(context.saved).lines ?? []).map((line) => line.split(' '));
   const [, , mode] =
     saved.find(([id, index]) => id === peer.address && pathsOf(peer)[Number(index)] === path) ?? [];
+  // The ACL is gone, and its mask as a mode would open the file to its whole group.
   return mode?.match(/^[0-7]{1,4}$/)?.[0];
 }
 

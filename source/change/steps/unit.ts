@@ -4,6 +4,7 @@ import { Secret } from '../../base/text/secret.ts';
 import { ADMIN_UNIT_DIR, findFile } from '../../cluster/host-layout.ts';
 import { fileDiff } from '../../host/files/file-diff.ts';
 import { redactUnit } from '../../host/files/unit-redaction.ts';
+import { isWorldReadable } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withSystemdFile, withUnitFile, withUnitState } from '../../host/predicted-facts.ts';
 import type { Command } from '../../remote/command.ts';
@@ -47,7 +48,7 @@ const isStandardUnit = (text: string | undefined, host: HostConfig): boolean =>
 
 /** Returns the mode of a new unit file, given that of its source. A file that others may not read stays private. */
 const unitFileMode = (mode: string | null | undefined): FileMode =>
-  mode === '600' || mode === '640' || mode === '400' ? '600' : '644';
+  mode && !isWorldReadable({ mode }) ? '600' : '644';
 
 /** Returns the path to which a unit is written. A unit there overrides that of a package, which is never replaced. */
 const adminUnitPathOf = (host: HostConfig): string => `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;

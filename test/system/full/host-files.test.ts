@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   copyFileSync,
@@ -10,6 +11,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../source/base/text/render.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { needs } from '../../support/runner/requirements.ts';
 import { guide, PASSWORD, parts, type Setup } from '../../support/setups/generate.ts';
 import { type Change, h1, h2, h3, h4, siteWith } from '../../support/setups/site.ts';
 
@@ -81,6 +83,19 @@ describe('the password', () => {
       'gets its password from a place that this change leaves alone',
     );
   });
+
+  it(
+    'stays closed to the group after a rollback, if an ACL had kept that out',
+    needs('setfacl'),
+    async () => {
+      const { rollBack, machine } = await siteWith({ ...guide, password: 'file' });
+      const [withAcl = '', plain = ''] = [h1, h2].map((host) => machine(host).files.path(FILE));
+      execFileSync('setfacl', ['-m', 'u:1234:r', withAcl]);
+      chmodSync(plain, 0o640);
+      expect(await rollBack({ kind: 'password', target: null })).toBe(true);
+      expect([withAcl, plain].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o640]);
+    },
+  );
 
   it('is noted in a unit, whatever its mode', async () => {
     const { findings } = await siteWith({ ...guide, password: 'drop-in' });

@@ -6,7 +6,7 @@ import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import type { FileDiff, WrittenFile } from '../../../host/files/file-diff.ts';
 import { fileDiff } from '../../../host/files/file-diff.ts';
 import { redactEnvironmentFile } from '../../../host/files/redaction.ts';
-import type { FileState } from '../../../host/host-facts.ts';
+import { type FileState, isWorldReadable } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, check, checkOn, predictable } from '../check.ts';
 import {
@@ -149,9 +149,6 @@ export const warnOfHiddenContent = (
   );
 
 // The result of the copy
-
-/** Whether the last digit of the octal mode, which is for all other users, has the read bit. */
-const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
 /**
  * Whether the write would put a secret into a `target` that every user on its host can read. A setting that

@@ -52,7 +52,11 @@ read_file() {
 # Prints what an edit of the file $real needs: mode, digest, and the content with its secrets.
 emit_file_content() {
   if [ -n "$content" ]; then regular_files=$regular_files$real$nl; fi
-  mode=$($sudo stat -c %a -- "$real") && emit file-mode "$mode"
+  if mode=$($sudo stat -c %a -- "$real"); then
+    # With an ACL, the group's digit is only a mask. A `+` says so, as it does in ls.
+    case $mode in *[1-7]?) case $($sudo ls -ld -- "$real") in ??????????+*) mode=$mode+ ;; esac ;; esac
+    emit file-mode "$mode"
+  fi
   if can_access w "$real" && can_access w "${real%/*}/"; then emit file-writable yes; fi
   hash_file "$real"
   sum=$(printf %s "${content%.}" | $sha256)
