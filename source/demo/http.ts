@@ -22,7 +22,7 @@ const renderersByFormat = new Map([
  * fast datapath (fastdp) to sleeve, weave's slower transport.
  */
 const listNames = (world: World, { containers, path, weaver }: Host): string => {
-  const removedAt = Math.floor(world.epoch / 1000);
+  const removedAt = Math.floor(world.wallAt(world.now) / 1000);
   let answer = '';
   for (const { id, dnsNames, removedDnsNames, addresses } of containers) {
     const [address] = (addresses[0] ?? '0.0.0.0').split('/');

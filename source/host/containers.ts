@@ -35,12 +35,14 @@ export type Container = {
   readonly addresses: readonly string[];
   /** Its names in weaveDNS; null if weave didn't tell, as when it is stopped. */
   readonly dnsNames: readonly string[] | null;
-  /** Its names that were removed from weaveDNS, which remembers them for half an hour. */
+  /** Its names that were removed from weaveDNS, which remembers them for 30 to 60 minutes. */
   readonly removedDnsNames: readonly string[];
   /** The IPv4 name servers that it was started with. Missing if it has Docker's default, or if Docker didn't tell. */
   readonly nameServers?: readonly string[];
   /** Its host name with the domain, which weave registers by itself. It is read only for a change. */
   readonly hostName?: string;
+  /** When weave has last removed that name, in seconds by the host's clock. The end of the container does that, too. */
+  readonly hostNameRemovedAt?: number;
   /** Set if it has started within the last minute. */
   readonly isNew?: true;
   /** Set if it is new, and has an address that weave has not allocated for it. */
@@ -166,6 +168,7 @@ const readAttached = (fields: ProbeFields): readonly Container[] => {
   const hostNames = new Map(
     fields.all('host-name').map((line) => splitFirstWord(clean(line, 300).replace(/\.+$/, ''))),
   );
+  const removals = new Map(fields.all('host-name-removed').map(splitFirstWord));
   const serversById = new Map<string, readonly string[]>();
   // A line is `SERVER,SERVER ID ID`: a list of name servers, and the containers that use it.
   for (const line of fields.all('name-servers')) {
@@ -180,6 +183,7 @@ const readAttached = (fields: ProbeFields): readonly Container[] => {
       ...container,
       nameServers: serversById.get(container.id),
       hostName: hostNames.get(container.id),
+      hostNameRemovedAt: parseInteger(removals.get(container.id)) ?? undefined,
       isNew: newIds.has(container.id) || undefined,
       hasUnallocatedAddress: unallocatedIds.has(container.id) || undefined,
     }));

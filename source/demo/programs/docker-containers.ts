@@ -26,7 +26,7 @@ const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT, NAME_SE
   CONTAINER_QUERIES;
 
 /** A container as Docker lists it. */
-type Listed = Partial<Pick<Container, 'dnsNames'>> &
+type Listed = Partial<Pick<Container, 'dnsNames' | 'removedDnsNames'>> &
   Pick<Container, 'id' | 'name' | 'restartPolicy' | 'pid'> & { readonly command: string };
 
 /** Returns all containers of a host, including weave's own, newest first as `docker ps` lists them. */
@@ -83,7 +83,8 @@ const inspectFormats: Readonly<Record<string, (container: Listed, machine: Machi
   [PLACEMENT_FORMAT]: ({ id }) => `${id.slice(0, 12)}  |`,
   [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
   [NAME_SERVERS_FORMAT]: ({ id }) => `${id} 172.17.0.1,`,
-  [CONTAINER_QUERIES.HOST_NAME_FORMAT]: ({ id, name, dnsNames }) => `${id} ${dnsNames?.[0] ?? name}.`,
+  [CONTAINER_QUERIES.HOST_NAME_FORMAT]: ({ id, name, dnsNames = [], removedDnsNames = [] }) =>
+    `${id} ${dnsNames[0] ?? removedDnsNames[0] ?? name}.`,
   [PROCESS_FORMAT]: ({ id, pid }) => `${id} ${pid ?? 0}`,
 };
 

@@ -47,7 +47,7 @@ export const containers = defineFact({
       'name-servers host-name exposed-names unlisted-names weave-dns dns-listeners dns-upstream',
       drop,
     ),
-    ...allOf('dns-entries dns-entry odd-dns-entry masquerades-known masquerades', drop),
+    ...allOf('dns-entries dns-entry host-name-removed odd-dns-entry masquerades-known masquerades', drop),
   },
   example: ['containers-known yes'],
   read: readContainers,

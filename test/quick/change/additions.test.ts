@@ -11,9 +11,11 @@ import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../source/change/review/plan-differences.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
+import type { ContainerState } from '../../../source/host/applications/container-states.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
 import { unitStop } from '../../../source/remote/unit.ts';
+import { applicationsOf, timeAt } from '../../support/cluster/applications.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
 import { known, NO_HOOKS } from '../../support/cluster/host-facts.ts';
 import { host, peer, stepOf } from '../../support/cluster/world.ts';
@@ -324,7 +326,9 @@ it.each<[string, State, string]>([
 
 describe('what was turned off', () => {
   const removal = `10.32.0.7 ${shop.id} shop.weave.local`;
-  const [registered, removed] = [{ dns, ...names(ownName) }, { dns }];
+  const tombstoned = { ...shop, hostNameRemovedAt: timeAt(0) / 1000 };
+  const registered = { dns, ...names(ownName) };
+  const removed = { dns, attached: [tombstoned] };
   const plain = { bridgeAddresses: ['10.32.0.9/12'], masqueraded: [] };
   const restoreIn = (context: ReturnType<typeof resumed>) =>
     stepOf(restart, 'names-after-start', context.saved);
@@ -358,23 +362,8 @@ describe('what was turned off', () => {
 
   it.each<[string, State, number]>([
     ['a removed name', removed, 1],
-    [
-      'nothing of a sidecar, which has the host name of its partner',
-      { ...registered, attached: [shop, { ...shop, id: db.id, method: 'sidecar' }] },
-      0,
-    ],
-    ['nothing of a container in another domain', { dns: { ...dns, domain: 'example.org' } }, 0],
-    ['nothing of one that may yet get its name', { dns, attached: [{ ...shop, isNew: true }] }, 0],
-    [
-      'a name that a new one has lost',
-      { dns, attached: [{ ...shop, isNew: true, removedDnsNames: ['shop.weave.local'] }] },
-      1,
-    ],
-    [
-      'nothing of one that weave has not found on its bridge',
-      { dns, attached: [{ ...shop, brokenLink: { name: 'veth1', fault: 'off-bridge' } }] },
-      0,
-    ],
+    ['nothing of a name that weave has never had, or has forgotten', { dns }, 0],
+    ['nothing of one that was added again', { ...registered, attached: [tombstoned] }, 0],
     ['an address without masquerading', plain, 1],
     ['nothing of one with it', { ...plain, masqueraded: ['10.32.0.0/12'] }, 0],
   ])('the plan lists %s, and asks nothing', (_, state, rows) => {
@@ -382,6 +371,17 @@ describe('what was turned off', () => {
       rows,
     );
     expect(issues(restart, 'preflight', contextOf(state))).not.toContain('names-kept');
+  });
+
+  it.each([
+    ['a name that went with an earlier stop of its container comes back', 1, 0],
+    ['one that was removed in the second of its start stays away', 0.5, 1],
+  ])('%s', (_, start, count) => {
+    const states = [{ id: shop.id, startedAt: timeAt(start) } as ContainerState];
+    const applications = known({ ...applicationsOf(), containers: known(states) });
+    expect(findAdditions(withFacts(contextOf(removed), 'h2', { applications }), h2).names).toHaveLength(
+      count,
+    );
   });
 
   it.each([

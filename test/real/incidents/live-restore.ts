@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { scriptFile, unitFile, unitWith, waitForCluster } from '../../../scripts/lab/weave.ts';
+import { runChange } from '../confirm-steps.ts';
 import { addressOf, inWeaveDns, startCommand, startContainer } from '../containers.ts';
 import {
   ask,
@@ -25,6 +26,11 @@ export const liveRestore: Incident = {
     await waitForCluster(site.peers);
     const c1 = await startOn(site, 1);
     await startOn(site, 2);
+    const stopped = await startContainer(h2, 'stopped', { by: 'plugin' });
+    await waitUntilReachesName(c1, 'stopped');
+    await startContainer(h2, 'drained', { by: 'plugin' });
+    await waitUntilReachesName(c1, 'drained');
+    await h2.run('docker stop -t 0 stopped; weave dns-remove drained');
     await h2.run(`sed -i 's/}/, "live-restore": true}/' /etc/docker/daemon.json; systemctl reload docker`);
     await waitUntil('live-restore is on', () =>
       h2.succeeds("docker info -f '{{.LiveRestoreEnabled}}' | grep true"),
@@ -38,5 +44,12 @@ export const liveRestore: Incident = {
 
     expectMentions(await ask(site, 'status', 3), 'h2', 'Docker', /restart/i);
     expectMentions(await ask(site, 'traffic c1 by-plugin:80', 0, 3), /dns-add|restart/i);
+
+    await h2.run('docker start stopped');
+    await waitUntilReaches(c1, await addressOf(stopped));
+    await runChange(site.operator, ['restart', 'h2']);
+    await waitUntilReachesName(c1, 'by-plugin');
+    await waitUntilReachesName(c1, 'stopped');
+    await expectNoAnswer(c1, inWeaveDns('drained'));
   },
 };

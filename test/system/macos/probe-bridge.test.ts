@@ -504,6 +504,17 @@ describe('the containers', () => {
     });
   });
 
+  it.each([
+    ['the latest removal of the host name', ['1735000009 Web', '1735000001 web'], 1735000009],
+    ['no removal of another name', ['1735000000 old'], undefined],
+    ['no removal of a name that is merely absent', [], undefined],
+  ])('have %s', (_, removals, at) => {
+    const names = removals.map((removal) => `${id('a')} ${removal}.weave.local. 10.32.0.1`);
+    const docker = `*.Config.Hostname*) echo '${id('a')} web.weave.local.' ;;`;
+    const { list } = read({ links, files, names, running: [web], docker, options: { names: true } });
+    expect(list?.attached[0]).toMatchObject({ hostName: 'web.weave.local', hostNameRemovedAt: at });
+  });
+
   it.each<[string, Given, object]>([
     ['were attached by hand', { running: [`${short('a')} web "nginx" Up 2 hours`] }, { method: 'attach' }],
     ['have legacy links', { running: [web.replace('web', 'app/db,web')] }, { name: 'web' }],

@@ -19,6 +19,7 @@
 #   endpoint_link[ENDPOINT]         the same for the plugin's links, by the start of Docker's endpoint id
 #   addresses[ID], allocated[ID]    the addresses that the container has; those that weave has allocated for it
 #   names[ID], removed_names[ID]    its names in weaveDNS
+#   removed_at[ID, NAME]            when a name was last removed, in seconds since 1970
 #   entries["OWNER ADDRESS NAME"]   the address of each name in weaveDNS
 #   by_plugin, by_proxy             sets of ids: how the container was attached
 #   lacks_network                   the set of ids that have no network in Docker
@@ -131,7 +132,10 @@ section == "names" && NF == 4 && $3 ~ /.\.$/ {
   id = short_id($1)
   sub(/\.$/, "", $3)
   if ($2 == 0) { add_name(id, $3); entries[$1 " " $4 " " $3] = $4 }
-  else if ($3 !~ /,/) removed_names[id] = add_to_list(removed_names[id], $3)
+  else if ($3 !~ /,/) {
+    removed_names[id] = add_to_list(removed_names[id], $3)
+    if ($2 > removed_at[id, tolower($3)]) removed_at[id, tolower($3)] = $2
+  }
 }
 # A name with a blank.
 section == "names" && NF > 4 && $2 == 0 { has_odd_name = 1 }
@@ -147,7 +151,12 @@ section ~ /transports$/ && match($0, /->\[[^(]+/) {
 
 # Details of containers and networks. A line is `CONTAINER HOST-NAME` in host-names, `CONTAINER LINK MAC ...` in macs,
 # `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY [w=TYPE]` in policies, with the type of its mount at /w.
-section == "host-names" && NF == 2 && ((short_id($1) in names) || $2 ~ /\../) { print "= host-name", short_id($1), $2 }
+section == "host-names" && NF == 2 && ((short_id($1) in names) || $2 ~ /\../) {
+  id = short_id($1)
+  print "= host-name", id, $2
+  sub(/\.+$/, "", $2)
+  if ((id, tolower($2)) in removed_at) print "= host-name-removed", id, removed_at[id, tolower($2)]
+}
 section == "macs" && NF >= 3 { macs[short_id($1)] = add_to_list(macs[short_id($1)], $3) }
 section == "allocated" { read_allocations() }
 section == "networks" { plugin_networks[$1] = 1 }

@@ -32,6 +32,7 @@
 #              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on
 #                                                        this host
 #              dns-entry OWNER ADDRESS NAME              for a change: every name of this peer, and `host-name ID NAME`
+#              host-name-removed ID SECONDS              for a change: when weave has last removed that name
 #              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
 #              exposed-names NAME,...
 #              unlisted-names yes, odd-dns-entry yes     some name is in no NAME,... list, or in no dns-entry
