@@ -10,9 +10,10 @@ import {
   type Word,
 } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
-import { unitTexts } from '../host/predicted-facts.ts';
+import { unitTexts, withSystemdFile, withUnitFile } from '../host/predicted-facts.ts';
 import { type RunningLaunch, reconstructLaunch } from '../host/startup/container-launch.ts';
-import { analyzeStartup } from '../host/startup/startup.ts';
+import { canRestartAfterCrash } from '../host/startup/crash-restart.ts';
+import { analyzeStartup, launchOption } from '../host/startup/startup.ts';
 import { DEFAULT_VARIABLE, type Startup } from '../host/startup/startup-model.ts';
 import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
 import { pathOnHost } from './host-layout.ts';
@@ -180,28 +181,28 @@ const shouldAttach = ({ mode, directives }: Startup, launch: WeaveCall): boolean
     .filter(({ key }) => key === 'ExecStart' || key === 'Type')
     .every(({ path }) => path === launch.directive.path);
 
-/** Returns the edits that pass `variable` to `weave launch` and, where possible, leave restarts to systemd. */
-const launchEdits = (
-  facts: HostFacts,
-  startup: Startup,
-  launch: WeaveCall,
-  variable: string,
-): readonly TextEdit[] => {
-  const { directive, verb, words } = launch;
-  const { mode, options, holders: launchVariables } = startup;
-  const becomesAttached = shouldAttach(startup, launch);
-  const isRestartedByDocker = options.every(({ option }) => option !== 'no-restart');
-  const insertAfter = (word: Word, text: string) => insertion(valueOffset(directive) + word.end, text);
+const insertionAfter = ({ directive }: WeaveCall, word: Word, text: string): TextEdit =>
+  insertion(valueOffset(directive) + word.end, text);
 
+/** Returns the edits that pass `variable` to `weave launch` in place of the peers. */
+const listEdits = (startup: Startup, launch: WeaveCall, variable: string): readonly TextEdit[] => {
+  const { directive, verb, words } = launch;
   const edits = replacedPeerWords(startup, launch, variable).map((word) => withoutWord(directive, word));
-  // With an attached unit, restarting weave is left to systemd, so Docker must not do it too.
-  if (isRestartedByDocker && (mode === 'attached' || becomesAttached))
-    edits.push(insertAfter(verb, ' --no-restart'));
-  if (!launchVariables.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
-  const docker = pathOnHost(facts.setup?.dockerPath ?? '/usr/bin/docker', facts.setup?.root);
-  if (becomesAttached) edits.push(...attachEdits(startup, launch, docker));
-  return edits;
+  if (startup.holders.includes(variable)) return edits;
+  return [...edits, insertionAfter(launch, words.at(-1) ?? verb, ` $${variable}`)];
 };
+
+/** Returns the edit that turns `docker logs -f` or `docker wait`, which end with 0 after a crash, into `docker attach`. */
+const exitCodeEdits = ({ directives }: Startup, launch: WeaveCall): readonly TextEdit[] =>
+  directives
+    .filter(({ key, path }) => key === 'ExecStart' && path === launch.directive.path)
+    .flatMap((directive) => {
+      const [, program, follows] =
+        /^(\S*docker )(logs -f|logs --follow|wait) \S+$/.exec(directive.value) ?? [];
+      if (!program || !follows) return [];
+      const start = valueOffset(directive) + program.length;
+      return { start, end: start + follows.length, text: 'attach' };
+    });
 
 /** The edits that delete a variable from an `Environment=` line, so that only the environment file sets it. */
 const assignmentEdits = (directive: Directive, variable: string): readonly TextEdit[] => {
@@ -268,8 +269,23 @@ const editUnit = (
       insertion(offsetsOf(listLine).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`),
     );
   if (environmentLine?.path === listLine.path) edits.push(...assignmentEdits(environmentLine, variable));
-  if (launch.directive.path === listLine.path) edits.push(...launchEdits(facts, startup, launch, variable));
-  return { name: unit.name, text: applyEdits(unit.text, edits) };
+  if (launch.directive.path !== listLine.path) return { name: unit.name, text: applyEdits(unit.text, edits) };
+
+  const edited = (more: readonly TextEdit[]) => ({
+    name: unit.name,
+    text: applyEdits(unit.text, [...edits, ...more]),
+  });
+  const passesList = listEdits(startup, launch, variable);
+  const docker = pathOnHost(setup?.dockerPath ?? '/usr/bin/docker', setup?.root);
+  const attaches = shouldAttach(startup, launch) ? attachEdits(startup, launch, docker) : [];
+  if (launchOption(facts, 'no-restart') !== null) return edited([...passesList, ...attaches]);
+
+  const noRestart = insertionAfter(launch, launch.verb, ' --no-restart');
+  const handedOver = edited([noRestart, ...passesList, ...attaches, ...exitCodeEdits(startup, launch)]);
+  const isMainFile = unit.name === facts.unitFile.path;
+  const after = (isMainFile ? withUnitFile : withSystemdFile)(facts, unit.name, handedOver.text);
+  // Docker stays in charge unless the unit can restart weave in its place.
+  return canRestartAfterCrash(analyzeStartup(after)) ? handedOver : edited(passesList);
 };
 
 /** Returns the text of the environment file with `list` in the variable; null if its value can't be edited. */

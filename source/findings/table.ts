@@ -273,7 +273,7 @@ export const findingTable = {
   'unsupported-setup': {},
   // Weave would stay down after a reboot. Remedy: [Sync](changes/sync.md).
   'unit-not-enabled': {},
-  // Note: Docker restarts weave on a host by itself, or only some units have `Restart=`. Remedy: Follow the advice in the
+  // Note: Docker restarts weave on a host by itself, or the units differ in `Restart=`. Remedy: Follow the advice in the
   // finding.
   'restart-policy': {},
   // Docker refuses this version of weave, which therefore [won't start again](starting.md). Remedy: [Upgrade

@@ -30,6 +30,10 @@ export type UnitFacts = {
   readonly digest: string | null;
 };
 
+/** Whether the unit's last run has failed. With `Restart=` it then waits for its next start, and is called `activating`. */
+export const hasLastRunFailed = (unit: UnitFacts | null | undefined): boolean =>
+  unit?.active === 'failed' || unit?.sub === 'auto-restart';
+
 /**
  * A flaw that makes systemd read a variable of an environment file differently than its author meant. With `not-utf-8`
  * systemd drops the whole file, so `variable` is empty.

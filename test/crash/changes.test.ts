@@ -153,7 +153,7 @@ const cases: Readonly<Record<string, Case>> = {
       testbed.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
       testbed
         .machine('h3')
-        .files.write(unitPlace, documentedUnit.replace('[Install]', 'Restart=always\n[Install]'));
+        .files.write(unitPlace, documentedUnit.replace('[Install]', 'TimeoutStartSec=0\n[Install]'));
     },
     points: byTurns(`file:${h2}`, `unit:${h3}`, `enable:${h1}`),
     again: [`enable:${h1}`],

@@ -4,6 +4,7 @@ import { asByHand } from './incidents/as-by-hand.ts';
 import { busyCluster } from './incidents/busy-cluster.ts';
 import { cannotStart } from './incidents/cannot-start.ts';
 import { connectionLimit } from './incidents/connection-limit.ts';
+import { crashAfterAdopt } from './incidents/crash-after-adopt.ts';
 import { addOnDocker29, createOnDocker29 } from './incidents/docker-29.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { downloadAndUpgrade, downloadOfFork } from './incidents/downloads.ts';
@@ -60,6 +61,7 @@ const incidents = {
   'names-at-upgrade': namesAtUpgrade,
   'cannot-start': cannotStart,
   'failed-start': failedStart,
+  'crash-after-adopt': crashAfterAdopt,
   'unfit-host': unfitHost,
   'many-names': manyNames,
   'old-iptables': oldIptables,

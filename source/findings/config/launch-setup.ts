@@ -26,7 +26,6 @@ import {
   findMember,
   type Member,
   membersWhere,
-  SUGGEST_SYNC,
   suggestChange,
   suggestRestart,
   unitOn,
@@ -182,17 +181,17 @@ const reportLaunchByHand = (context: FindingContext) => {
 };
 
 const reportRestartsByUnit = (context: FindingContext) => {
-  const restarting = membersWhere(context, (peer) => hasUnit(peer) && (peer.unit?.restart || 'no') !== 'no');
+  const settingOf = ({ unit }: Member) => unit?.restart || 'no';
   // If all units are the same, this is on purpose.
-  if (restarting.length === context.peers.filter(hasUnit).length) return [];
+  if (new Set(context.peers.filter(hasUnit).map(settingOf)).size < 2) return [];
+  const restarting = membersWhere(context, (peer) => hasUnit(peer) && settingOf(peer) !== 'no');
   return findingAbout(restarting, {
     id: 'restart-policy',
     severity: 'info',
     subject: ['unit', ...restarting],
     title: msg`Automatic restarts of weave on ${listHosts(restarting)}`,
-    because: 'The unit has Restart=, unlike the others.',
-    remedy: 'Set Restart=no in the unit.',
-    suggestedChange: SUGGEST_SYNC,
+    because: 'The units differ in Restart=, by which weave comes back after a crash.',
+    remedy: 'Unless that is intended, give all units the same Restart=.',
   });
 };
 
@@ -222,7 +221,7 @@ const reportRestartsByDocker = (context: FindingContext) => {
       title: msg`Docker restarts weave on ${listHosts(unitLacksOption)}`,
       because: msg`${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch. If the unit then fails, no unit that requires it starts.${effect}`,
       remedy: adviceWithCommands(
-        'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
+        'Add --no-restart after weave launch there by hand. A crashed weave then comes back only by Restart= in the unit. Weave needs a restart afterwards. First run:',
         ['systemctl daemon-reload'],
       ),
     }),
@@ -237,7 +236,7 @@ const reportRestartsByDocker = (context: FindingContext) => {
 };
 
 /**
- * Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others.
+ * Reports peers where weave was started by hand, where Docker restarts it, or whose units differ in `Restart=`.
  */
 export const reportLaunchOutsideUnit = (context: FindingContext) => [
   ...reportLaunchByHand(context),

@@ -11,7 +11,7 @@ import {
   isRefusedLogin,
   PRINT_HOST_KEYS,
 } from '../../host/connection-problem.ts';
-import { describeUnitFailure } from '../../host/host-facts.ts';
+import { describeUnitFailure, hasLastRunFailed } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked, isHalfStarted, isInstalled, isRunning } from '../../host/peer-state.ts';
@@ -103,7 +103,7 @@ export const reportHungPeers = (context: FindingContext) => {
 const hasUnitFailed = (peer: Member): boolean => {
   const { poll, reading } = peer.host;
   const isBack = poll?.kind === 'report' && poll.at > (reading?.at ?? 0);
-  return peer.unit?.active === 'failed' && !isBack && !isRunning(peer);
+  return hasLastRunFailed(peer.unit) && !isBack && !isRunning(peer);
 };
 
 const reportFailedUnits = (context: FindingContext) => {

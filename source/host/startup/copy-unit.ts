@@ -2,6 +2,7 @@ import type { CopyRules } from '../files/environment-edit.ts';
 import type { HostSpecificTest, Setting } from '../files/host-specific-settings.ts';
 import { applyEdits, parseDirectives, type TextEdit } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
+import { isAboutRestarts } from './crash-restart.ts';
 import { analyzeStartup } from './startup.ts';
 import { settingsOfHost, type UnitSetting, unitSettings } from './startup-settings.ts';
 
@@ -128,6 +129,7 @@ const comparedText = (
 /**
  * Whether two hosts have the same unit and drop-ins, apart from the peers and host-specific settings; false if
  * either unit file was not read. With `launch` as `part`, only the settings that reach weave are compared.
+ * `b` may have settings about restarts that `a` lacks, since a copy from `a` would keep them.
  */
 export const haveSameUnit = (
   a: HostFacts,
@@ -135,7 +137,10 @@ export const haveSameUnit = (
   isHostSpecific: HostSpecificTest,
   part: 'all' | 'launch',
 ): boolean => {
-  const textOf = (facts: HostFacts) => comparedText(settingsInUnit(facts), isHostSpecific, part);
+  const namesInA = new Set(settingsInUnit(a).map(({ name }) => name));
+  const isCompared = ({ name, directive }: UnitSetting) => namesInA.has(name) || !isAboutRestarts(directive);
+  const textOf = (facts: HostFacts) =>
+    comparedText(settingsInUnit(facts).filter(isCompared), isHostSpecific, part);
   return a.unitFile.content !== null && b.unitFile.content !== null && textOf(a) === textOf(b);
 };
 

@@ -3,7 +3,7 @@ import { msg } from '../../base/text/message.ts';
 import type { ContainerFacts } from '../facts/docker.ts';
 import { type HostGap, unsupported, whyUnknown } from '../facts/fact-gaps.ts';
 import { knownValue } from '../facts/known.ts';
-import type { HostFacts } from '../host-facts.ts';
+import { type HostFacts, hasLastRunFailed } from '../host-facts.ts';
 import {
   FAST_DATAPATH,
   type Listener,
@@ -82,8 +82,7 @@ export const portObstacle = (facts: HostFacts): ObstacleResult => {
 const CHECKED_ERRORS =
   /address already in use|overlaps with existing route| lookup |client version|environment files|Existing bridge type|Inconsistent bridge state/;
 
-const hasFailed = (unit: HostFacts['unit']): boolean =>
-  unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
+const hasFailed = (unit: HostFacts['unit']): boolean => unit.known && hasLastRunFailed(unit.value);
 
 /** Returns a gap if it is not known whether weave's last start has failed, or why. */
 export const lastFailureGap = (facts: HostFacts): HostGap | null => {

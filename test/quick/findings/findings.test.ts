@@ -687,6 +687,10 @@ const problems: Readonly<Record<string, ClusterView>> = {
     lastLine:
       'FATA: 2026/11/22 12:11:20.583074 [boltDB] Unable to open /weavedb/weavedata.db: invalid database',
   }),
+  'unit-failed: the unit waits for its next start': isDown({
+    ...stoppedHost,
+    ...unitIs({ active: 'activating', sub: 'auto-restart', result: 'exit-code' }),
+  }),
   'unit-failed: the router runs on': files(
     {},
     { unit: known(unitFacts({ active: 'failed', result: 'timeout' })) },

@@ -67,6 +67,14 @@ export const byHand: readonly Work[] = [
     work: onEach((machine) => replaceIn(machine, hostPaths.unit, /weave launch/, '$& --no-restart')),
   },
   {
+    name: 'give all the same Restart=',
+    says: /give all units the same Restart=/,
+    work: async ({ testbed }) => {
+      for (const machine of testbed.peers)
+        replaceIn(machine, hostPaths.unit, /(?:^Restart=.*\n)?(?=\[Install\])/m, 'Restart=always\n');
+    },
+  },
+  {
     name: 'correct PEERS',
     says: /^Correct PEERS on \S+ by hand/,
     work: onEach((machine, { testbed }) => testbed.writeList(machine)),

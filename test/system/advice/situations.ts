@@ -154,7 +154,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     make: on('h2', ({ files }) =>
       files.write(hostPaths.unit, documentedUnit.replace('[Install]', 'Restart=always\n$&')),
     ),
-    row: ['list-drift: sync h1'],
+    row: ['restart-policy: give all the same Restart='],
   },
   'weave launch by hand': {
     make: on('h2', async (machine, { world }) => {

@@ -15,7 +15,7 @@ const overSsh = changeTest();
 const five = addresses(5);
 const [h1 = '', h2 = '', h3 = '', h4 = '', h5 = ''] = five;
 const sync = { kind: 'align', target: h1, reason: 'T-1' } as const;
-const withRestart = documentedUnit.replace('[Install]', 'Restart=always\n[Install]');
+const withTimeout = documentedUnit.replace('[Install]', 'TimeoutStartSec=0\n[Install]');
 
 describe('syncing the config', () => {
   it('changes only what differs, and restarts nothing', async () => {
@@ -36,7 +36,7 @@ describe('syncing the config', () => {
     const { testbed } = site.demo;
     testbed.machine('h1').files.remove('etc/systemd/system/multi-user.target.wants/weave.service');
     testbed.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
-    testbed.machine('h3').files.write(unitPlace, withRestart);
+    testbed.machine('h3').files.write(unitPlace, withTimeout);
     const dropped = dropWhileRunning(site);
     const console = openConsole();
     expect(await run(console, sync, { lookFor: 60_000 })).toMatchObject({ how: 'finished' });
@@ -67,7 +67,7 @@ describe('syncing the config', () => {
     const site = await overSsh.openSite({ peers: 3 });
     const h1Machine = site.demo.testbed.machine('h1');
     const { files } = h1Machine;
-    site.demo.testbed.machine('h3').files.write(unitPlace, withRestart);
+    site.demo.testbed.machine('h3').files.write(unitPlace, withTimeout);
     /** From now on sha256sum on h1 gives the sum of the documented unit for any file. */
     const lie = () => {
       const sum = createHash('sha256').update(documentedUnit).digest('hex');
@@ -88,8 +88,8 @@ describe('syncing the config', () => {
         lie();
       },
     }).catch(() => null);
-    await expect.poll(() => fileOn(site, h3, unitPlace)).not.toContain('Restart=');
-    expect(shown).toEqual(['- Restart=always']);
+    await expect.poll(() => fileOn(site, h3, unitPlace)).not.toContain('TimeoutStartSec=');
+    expect(shown).toEqual(['- TimeoutStartSec=0']);
     expect(fileOn(site, h3, unitPlace)).toBe(documentedUnit);
     files.write(unitPlace, documentedUnit);
     change.send({ kind: 'pause' });

@@ -22,6 +22,7 @@ import {
   launchesAlike,
   type NamedHost,
 } from '../../../host/startup/copy-unit.ts';
+import { linesThatKeepRestart, withServiceLines } from '../../../host/startup/crash-restart.ts';
 import { environmentFiles } from '../../../host/startup/effective-unit.ts';
 import { withUnitPassword } from '../../../host/startup/retired-files.ts';
 import { analyzeStartup, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
@@ -222,10 +223,15 @@ export const copiedUnitFileText = (
   if (!file?.content) return null;
   const currentText = (path === null ? targetFacts.unitFile : findFile(targetFacts, path))?.content?.reveal();
   if (currentText !== undefined && haveSameUnit(sourceFacts, targetFacts, isKept, part)) return currentText;
-  const text = withConfiguredPaths(
+  const copied = withConfiguredPaths(
     copyUnitText(file.content.reveal(), file.name, sourceFacts, targetFacts, { ...rules, isOwn: isKept }),
     copy,
   );
+  const kept = linesThatKeepRestart(sourceFacts, targetFacts, {
+    oldText: currentText,
+    isUnit: path === null,
+  });
+  const text = withServiceLines(copied, kept);
   if (currentText === undefined || part === 'all') return text;
   // A host that was a member lacks only the password, and keeps the lines that it has of its own.
   const completed = withUnitPassword(sourceFacts, currentText, text);

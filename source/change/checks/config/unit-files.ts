@@ -14,6 +14,7 @@ import type { HostFacts, UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { unitTexts, withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
+import { isAboutRestarts } from '../../../host/startup/crash-restart.ts';
 import { fatalObstacle, type Obstacle } from '../../../host/startup/obstacle.ts';
 import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { mentions, settingsOfHost } from '../../../host/startup/startup-settings.ts';
@@ -142,7 +143,7 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
 
 /**
  * Checks that a copy can replace the host's unit: it is not masked, and has no drop-in that the source lacks, because
- * a copy deletes none. A drop-in with only host-specific settings may stay.
+ * a copy deletes none. A drop-in may stay if its settings are host-specific, or about restarts.
  */
 export const unitReplaceable = (
   getCopy: (context: CheckContext) => ConfigCopy | null,
@@ -162,8 +163,7 @@ export const unitReplaceable = (
         const isDropIn = path.startsWith(`${ADMIN_UNIT_DIR}/`) && path.endsWith('.conf');
         const isCopied = layout?.unitFiles.includes(path);
         if (!isDropIn || isCopied) return false;
-        const isHostSpecific = rules.isOwn(setting);
-        return !isHostSpecific;
+        return !rules.isOwn(setting) && !isAboutRestarts(setting.directive);
       });
       if (uncopiedSetting === undefined) return null;
       const advice = 'Make these the same by hand.';

@@ -16,6 +16,12 @@ import {
   withUnitFile,
 } from '../../../host/predicted-facts.ts';
 import { compareNumerically } from '../../../host/release.ts';
+import {
+  canRestartAfterCrash,
+  isRestartedByDocker,
+  missingRestartLines,
+  withServiceLines,
+} from '../../../host/startup/crash-restart.ts';
 import { analyzeStartup, launchOption, launchPeers } from '../../../host/startup/startup.ts';
 import { settingsOfHost } from '../../../host/startup/startup-settings.ts';
 import type { TakeOverOptions } from '../../../remote/take-over.ts';
@@ -151,6 +157,21 @@ function withAdoptedUnit(facts: HostFacts, unit: HostAdoption['unit'], host: Hos
   return withSystemdFile(facts, unit.path, unit.text);
 }
 
+/** Adds the restart after a crash to the planned `unit` of a host, if Docker has that duty now and won't have it then. */
+function withCrashRestart(
+  facts: HostFacts,
+  unit: HostAdoption['unit'],
+  host: HostConfig,
+): HostAdoption['unit'] {
+  const after = withAdoptedUnit(facts, unit, host);
+  const startup = analyzeStartup(after);
+  const lines = missingRestartLines(startup);
+  const endsDockerRestarts = isRestartedByDocker(facts) && launchOption(after, 'no-restart') !== null;
+  if (!endsDockerRestarts || lines.length === 0 || !canRestartAfterCrash(startup)) return unit;
+  const { path = null, text = facts.unitFile.content?.reveal() } = unit ?? {};
+  return text === undefined ? unit : { path, text: withServiceLines(text, lines) };
+}
+
 /**
  * Returns a memoised function that plans the adoption of a host. That function returns the new files, or what must be
  * done by hand, or null if the host or its environment file was not read.
@@ -165,7 +186,7 @@ export const hostAdoptionPlanner = (host: HostConfig) =>
     if ('byHand' in adoption) return adoption;
     if (adoption.unit === 'guide' && !canUseGuideUnit(host))
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
-    const unit = adoptedUnitFile(adoption, facts, host);
+    const unit = withCrashRestart(facts, adoptedUnitFile(adoption, facts, host), host);
     const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
     return { environment: adoption.environment, unit, after: withAdoptedUnit(withFile, unit, host) };
   });

@@ -154,6 +154,12 @@ export const weaveStillStopped = (host: HostConfig): Check =>
     return withCommands({ ...result, because }, host.address, [`${unitStop(host).says}`]);
   });
 
+/** Whether weave is down, and a unit with `Restart=` is starting it. That may go on for minutes, and a stop ends it. */
+function mayKeepTrying(context: CheckContext, id: HostAddress): boolean {
+  const { unit, container } = lookUpHost(context, id);
+  return unit?.active === 'activating' && (unit.restart || 'no') !== 'no' && container?.status !== 'running';
+}
+
 /**
  * Checks that a running weave was not started by hand, because `systemctl stop` would not stop it then. It blocks, too,
  * while the unit or container is changing state. A host without a unit passes, as does a weave that Docker restarts.
@@ -161,7 +167,7 @@ export const weaveStillStopped = (host: HostConfig): Check =>
 export const managedBySystemd = (id: HostAddress): Check => {
   const title = msg`The unit runs weave on ${hostRef(id)}`;
   return unitAndContainerCheck(id, 'under-unit', title, ({ active, container }, context) => {
-    if (isWeaveStopped(context, id) || active === 'active') return null;
+    if (isWeaveStopped(context, id) || active === 'active' || mayKeepTrying(context, id)) return null;
     const isUnitDown = active === 'inactive' || active === 'failed';
     if (container !== 'running' || !isUnitDown)
       return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;

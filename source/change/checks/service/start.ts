@@ -6,7 +6,12 @@ import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
 import { gapIn, unsupported } from '../../../host/facts/fact-gaps.ts';
 import { knownValue } from '../../../host/facts/known.ts';
-import { describeUnitFailure, type HostFacts, isContainerRunning } from '../../../host/host-facts.ts';
+import {
+  describeUnitFailure,
+  type HostFacts,
+  hasLastRunFailed,
+  isContainerRunning,
+} from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { reserveObstacle, roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
@@ -263,7 +268,7 @@ export const startFailureReason =
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     const isReadingOld = (context.readings.get(id)?.at ?? 0) < since;
     if (unit === null || isReadingOld) return null;
-    const isUnitDown = ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart';
+    const isUnitDown = unit.active === 'inactive' || hasLastRunFailed(unit);
     if (isUnitDown)
       return msg`Weave did not start on ${hostRef(id)}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`;
     return null;

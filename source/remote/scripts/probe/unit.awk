@@ -100,7 +100,8 @@ function keep(key, value) {
     sub(/[ \t]*=.*/, "", key)
     sub(/^[^=]*=[ \t]*/, "", value)
     if (is_about_start(section key)) keep(key, value)
-    else rest = rest " " section key "=" value
+    # A copy leaves a host its restart after a crash, so that is no difference of units, and has a finding of its own.
+    else if (key !~ /^(Restart|RestartSec|StartLimitInterval|StartLimitBurst)$/) rest = rest " " section key "=" value
   }
 }
 

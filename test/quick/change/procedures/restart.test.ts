@@ -108,6 +108,14 @@ describe('before a peer is stopped', () => {
     ],
     ['the unit is still starting', 'block under-unit', facts({ unit: unitOf({ active: 'activating' }) })],
     [
+      'the unit keeps trying to start a weave that is down',
+      '',
+      facts({
+        unit: unitOf({ active: 'activating', restart: 'on-failure' }),
+        container: known({ status: 'exited', exitCode: 0, restartPolicy: 'no' }),
+      }),
+    ],
+    [
       'the unit is enabled only until reboot',
       'warn enabled:h2',
       facts({ unit: unitOf({ enabled: 'enabled-runtime' }) }),

@@ -83,7 +83,7 @@ it.each<[string, string, Record<string, Given>]>([
   ['a host has an extra setting', 'file:h2', { h2: sets('WEAVE_MTU=1400', 'WEAVE_NO_FASTDP=1') }],
   ['a host has no environment file', 'file:h2', { h2: { file: noFile } }],
   ['a file differs only by a carriage return', '', { h2: sets('WEAVE_MTU=1400\r') }],
-  ['a unit has an extra line', 'unit:h4', { h4: unitWith('Restart=always') }],
+  ['a unit has an extra line', 'unit:h4', { h4: unitWith('TimeoutStartSec=0') }],
   ['a unit file could not be read', 'unit:h4', { h4: { unitFile: unitFileOf({ unread: true }) } }],
   ['a host has no unit', 'unit:h4 enable:h4', { h4: missingUnit }],
   [
@@ -221,11 +221,11 @@ describe('the file of a host', () => {
 
 describe('the unit of a host', () => {
   const id = `unit:${host('h4')}`;
-  const other = unitWith('Restart=always');
+  const other = unitWith('TimeoutStartSec=0');
 
   it('becomes that of the source, by compare-and-swap', () => {
     const input = (h4: Given) => stepCommand(stepOf(sync, id), world({ h4 }))?.input?.reveal();
-    expect(stepDiff(stepOf(sync, id), world({ h4: other }))?.lines).toEqual(['- Restart=always']);
+    expect(stepDiff(stepOf(sync, id), world({ h4: other }))?.lines).toEqual(['- TimeoutStartSec=0']);
     expect(input(other)).toBe(`${other.unitFile.digest}\n${usual.length}\n${usual}`);
     expect(input(missingUnit)).toMatch(/^missing\n/);
     // The unit of a package stays, and the copy wins over it.
@@ -313,7 +313,7 @@ describe('a peer that missed adopt', () => {
 it('quotes no unknown name from the files of the other host', () => {
   const odd = 'x\u001b[31m\u202ey';
   const own = { ...sets(`${odd}=${host('h1')}`), ...unitWith(`Environment=${odd}=${host('h1')}:6782`) };
-  const now = world({ h1: own, h3: sets(), h4: unitWith('Restart=always') });
+  const now = world({ h1: own, h3: sets(), h4: unitWith('TimeoutStartSec=0') });
   const said = [`file:${host('h3')}`, `unit:${host('h4')}`].map((id) =>
     runPreconditions(stepOf(sync, id), now)
       .map(({ because }) => because)
