@@ -23,7 +23,7 @@ const flag = (field: string, isSo: boolean): string => is(field, isSo ? 'yes' : 
 const unitFileState = (isEnabled: boolean): string => (isEnabled ? 'enabled' : 'disabled');
 
 const unitState = (
-  { unit, enabled }: Machine,
+  { unit, enabled, files }: Machine,
   isLoaded: boolean,
 ): string => `LoadState=${isLoaded ? 'loaded' : 'not-found'}
 UnitFileState=${isLoaded ? unitFileState(enabled) : ''}
@@ -31,7 +31,7 @@ ActiveState=${unit.active}
 SubState=${unit.sub}
 Result=${unit.result}
 ExecMainStatus=${unit.mainStatus}
-Restart=no`;
+${files.read(hostPaths.unit)?.match(/^Restart=.*/gm)?.at(-1) ?? 'Restart=no'}`;
 
 const reach = ({ world, host }: Machine, address: string): string => {
   const to = world.resolve(address);
@@ -68,7 +68,7 @@ const unitFields = (machine: Machine, salt = ''): string => {
   const lines = unit.split('\n').map((line, at) => `${at + 1} ${line}`);
   const isShown = (line: string) => /^\d+ (Exec|Environment|Requires|WantedBy)/.test(line);
   const rest = lines.flatMap(
-    (line) => /^\d+ (?!Exec|Environment|Requires|WantedBy)(\w+=.*)/.exec(line)?.[1] ?? [],
+    (line) => /^\d+ (?!Exec|Environment|Requires|WantedBy|Restart|StartLimit)(\w+=.*)/.exec(line)?.[1] ?? [],
   );
   return [
     is('unit', unitState(machine, true)),
