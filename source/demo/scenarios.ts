@@ -111,10 +111,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     const [, second, third, fourth] = testbed.peers;
     second?.files.remove(hostPaths.wants);
     if (third !== undefined) testbed.writeList(third, testbed.addresses.slice(0, -1));
-    fourth?.files.write(
-      hostPaths.unit,
-      documentedUnit.replace('[Install]', 'Restart=on-failure\nTimeoutStartSec=0\n[Install]'),
-    );
+    fourth?.files.write(hostPaths.unit, documentedUnit.replace('[Install]', 'TimeoutStartSec=0\n[Install]'));
   }),
   // The unit has the list, and each host names only the first one.
   'not-uniform': async (testbed) => {

@@ -689,7 +689,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
   }),
   'unit-failed: the unit waits for its next start': isDown({
     ...stoppedHost,
-    ...unitIs({ active: 'activating', sub: 'auto-restart', result: 'exit-code' }),
+    ...unitIs({ active: 'activating', sub: 'auto-restart', result: 'exit-code', restart: 'on-failure' }),
   }),
   'unit-failed: the router runs on': files(
     {},

@@ -31,7 +31,12 @@ ActiveState=${unit.active}
 SubState=${unit.sub}
 Result=${unit.result}
 ExecMainStatus=${unit.mainStatus}
-${files.read(hostPaths.unit)?.match(/^Restart=.*/gm)?.at(-1) ?? 'Restart=no'}`;
+${
+  files
+    .read(hostPaths.unit)
+    ?.match(/^Restart=.*/gm)
+    ?.at(-1) ?? 'Restart=no'
+}`;
 
 const reach = ({ world, host }: Machine, address: string): string => {
   const to = world.resolve(address);
