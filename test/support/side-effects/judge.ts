@@ -38,7 +38,8 @@ const mandates: Readonly<Record<ChangeKind, Mandate>> = {
   password: { password: 'all' },
   'password-off': { password: 'all' },
   align: { settings: VARIABLES },
-  adopt: { settings: /\bRestart=no\b/g },
+  // These end with 0 after a crash, so `docker attach` takes their place.
+  adopt: { settings: /(?<=docker )(?:logs -f|logs --follow|wait)(?= )/g },
   'wipe-peer': removal,
   'heal-split': { resets: true },
   'move-peer': {},
