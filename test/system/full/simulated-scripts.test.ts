@@ -51,6 +51,8 @@ import { inventoryAt } from '../../support/change/change-console.ts';
 
 /** What depends on the time, the account or the machine that runs the test. */
 const LOCAL = [
+  'origins',
+  'unitTarget',
   'at',
   'clock',
   'disk',
