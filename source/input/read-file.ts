@@ -1,4 +1,4 @@
-import { closeSync, constants, openSync, readSync, type Stats, statSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { getSystemErrorMap } from 'node:util';
 import { clean } from '../base/text/clean.ts';
 import { errorMessage } from '../base/text/formatting.ts';
@@ -69,6 +69,14 @@ const readRange = (file: number, start: number, length: number): Buffer => {
   return buffer.subarray(0, size);
 };
 
+/** Reads a regular file. Its size is that of the open file, since another one may have taken its path meanwhile. */
+const readWhole = (file: number, limit: FileLimit): Buffer => {
+  const { size } = fstatSync(file);
+  if (size > limit.bytes) throw tooLargeError(limit);
+  // The files of /proc have no size.
+  return readRange(file, 0, size || 65_536);
+};
+
 /** Returns the status of a file without opening it. Throws if it is missing, of a wrong type, or too large. */
 export const checkFile = (path: string, limit: FileLimit): Stats => {
   const stats = statSync(path);
@@ -96,8 +104,7 @@ const piped = new Map<string, Buffer | { readonly error: unknown; readonly until
  */
 export const readBytes = (path: string, limit: FileLimit): Buffer => {
   const stats = checkFile(path, limit);
-  // The files of /proc have no size.
-  if (stats.isFile()) return withOpenFile(path, (file) => readRange(file, 0, stats.size || 65_536));
+  if (stats.isFile()) return withOpenFile(path, (file) => readWhole(file, limit));
   const known = piped.get(path);
   if (Buffer.isBuffer(known)) return known;
   if (known && performance.now() < known.until) throw known.error;

@@ -30,7 +30,6 @@ import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../checks/result.ts';
-import { lockHeldOn } from '../checks/service/service.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { type CommandAction, commandAction } from './action.ts';
@@ -225,9 +224,13 @@ export function retireFilesSteps(plan: Retirement): readonly Step[] {
         postconditions: [predictable(filesCheck(id, (_, context) => editIssue(id, edit, context)))],
       }),
     ),
-    alsoChecking(
-      retireStep({ id: 'retire-backups', action: commandAction(deletion), postconditions: [nothingLeft] }),
-      [lockHeldOn(id)],
-    ),
+    retireStep({
+      id: 'retire-backups',
+      action: commandAction(deletion, {
+        file: { path: plan.target.environmentFile, isRetired: true },
+        predict: (facts) => facts,
+      }),
+      postconditions: [nothingLeft],
+    }),
   ];
 }
