@@ -87,9 +87,10 @@ function keptIssue(plan: Retirement, facts: HostFacts, file: StoredFile, context
       seen.length > 0
         ? msg`${host} shares ${path} with ${listHosts(seen)}`
         : msg`${host} may share ${path} with ${listHosts(readers)}, which can't be read`;
-    return warn(
-      msg`${sharing}, so that file keeps its peers and any password. Afterwards, take it away from ${host} alone, by deleting its link or its mount.`,
-    );
+    const advice = file.origin?.isMounted
+      ? msg`Afterwards, take it away from ${host} alone, by deleting its link or its mount.`
+      : msg`It is stored on ${host}, so move it before you turn that host off.`;
+    return warn(msg`${sharing}, so that file keeps its peers and any password. ${advice}`);
   }
   const names = fileItems(retired).flatMap(
     (item) => (hasPassword(item.text, passwordsOf(plan, context)) && item.name) || [],
