@@ -175,7 +175,7 @@ export function runShop({ names }: Drawn, machine: Machine): void {
   const printer = {
     owner: 'weave:extern',
     address: `192.0.2.${numberOf(machine)}`,
-    name: 'printer.weave.local',
+    name: `printer-${host.id}.weave.local`,
   };
   host.path = { ...host.path, foreignNames: [printer] };
 }

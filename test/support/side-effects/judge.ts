@@ -171,9 +171,11 @@ const CAUSES = {
 
 function unplannedDifferences(observed: Observed): string[] {
   const { plan } = observed;
+  const soleNames = plan.affected?.names.map(({ name }) => name) ?? [];
   return onEachHost(observed, (old, now, host) => {
     const shown = shownOn(plan, host);
-    const isNamed = (name: string) => [shown, ...remarksOf(plan)].some((text) => text.includes(name));
+    const isNamed = (name: string) =>
+      [shown, ...remarksOf(plan), ...soleNames].some((text) => text.includes(name));
     const ofUnit = (name: string) =>
       (['isEnabled', 'isActive'] as const).map(
         (state) =>
@@ -194,19 +196,22 @@ function unplannedDifferences(observed: Observed): string[] {
           `${name} has another policy`,
       ];
     };
-    // A reset takes every name and address from a host, and weave registers the names of containers by itself.
+    // Weave registers the names of containers by itself. A reset takes all from a host, which shows if no other has them.
     const isReset = /weave reset/.test(shown);
     const lostNames = Object.keys(old.names).filter(
       (key) => old.names[key] === 'listed' && now.names[key] !== 'listed',
     );
     const exposed = [...without(old.exposed, now.exposed), ...without(now.exposed, old.exposed)];
+    const isServed = (name: string) =>
+      Object.values(observed.after).some(({ names }) => names[name] === 'listed');
     const isInDiff = (text: string) => plan.steps.some(({ diff }) => diff.join().includes(text));
     return [
       ...keysOf(old.files, now.files).flatMap((path) => unplannedInFile(observed, host, path)),
       ...keysOf(old.units, now.units).flatMap(ofUnit),
       ...keysOf(old.containers, now.containers).flatMap(ofContainer),
       ...lostNames.map(
-        (name) => !isReset && !isNamed(name.replace(/\..*/, '')) && `the name ${name} has gone`,
+        (name) =>
+          !(isReset && isServed(name)) && !isNamed(name.replace(/\..*/, '')) && `the name ${name} has gone`,
       ),
       ...exposed.map(
         (cidr) => !isReset && !isNamed(cidr) && !isInDiff(cidr) && `the address ${cidr} has changed`,

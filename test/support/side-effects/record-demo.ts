@@ -29,11 +29,12 @@ function filesBelow(root: string, folder = ''): (readonly [string, FileRecord])[
 export function recordMachine(machine: Machine): HostRecord {
   const { host, files, services, unit } = machine;
   const { weaver } = host;
-  const entries = host.containers.flatMap(({ dnsNames, removedDnsNames, addresses: [address] }) => [
-    ...removedDnsNames.map((name) => [`${name} ${address}`, 'removed']),
-    ...dnsNames.map((name) => [`${name} ${address}`, 'listed']),
+  const entries = host.containers.flatMap(({ dnsNames, removedDnsNames }) => [
+    ...removedDnsNames.map((name) => [name, 'removed']),
+    ...dnsNames.map((name) => [name, 'listed']),
   ]);
-  const added = host.path.foreignNames.map(({ name, address }) => [`${name} ${address}`, 'listed']);
+  // The demo forgets these names only at the next start.
+  const added = (runningWeaver(host) ? host.path.foreignNames : []).map(({ name }) => [name, 'listed']);
   return {
     files: Object.fromEntries(filesBelow(files.root)),
     units: Object.fromEntries([

@@ -55,7 +55,14 @@ const trials: Readonly<Record<ChangeKind, Trial>> = {
   bootstrap: {
     target: null,
     scenario: 'fresh-hosts',
-    needs: [{ file: '/etc/sysconfig/weave', variable: 'PEERS', unit: 'weave' }],
+    // It refuses hosts whose files differ.
+    needs: (['none', 'same'] as const).map((lines) => ({
+      file: '/etc/sysconfig/weave',
+      variable: 'PEERS',
+      unit: 'weave',
+      subnet: 'none',
+      lines,
+    })),
     args: { range: '10.40.0.0/16' },
   },
   prime: { target: h1, scenario: 'idle' },
