@@ -65,7 +65,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ...unlistSteps(plan, saved),
       ...forgetSteps(plan, saved),
       dead.disableAgain,
-      ...(removalState.read(saved).resetHost ? retireFilesSteps(plan) : []),
+      ...(removalState.read(saved).resetHost ? retireFilesSteps(plan, saved) : []),
       finalCheck({
         why: removalState.read(saved).resetHost
           ? 'Changes nothing.'

@@ -37,7 +37,7 @@ function lastPeerChecklist(plan: TargetedInput): Checklist {
         }),
       ),
       leave.turn(saved),
-      ...retireFilesSteps(plan),
+      ...retireFilesSteps(plan, saved),
       finalCheck({ preconditions: [weaveFullyRemoved(id), unitDisabled(id)] }),
     ],
   };
@@ -78,7 +78,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ),
       leave.turn(saved),
       ...unlistSteps(plan, saved),
-      ...tidyUp(forgetSteps(plan, saved), retireFilesSteps(plan)),
+      ...tidyUp(forgetSteps(plan, saved), retireFilesSteps(plan, saved)),
       leave.finalStep(saved, [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()]),
     ],
   };

@@ -74,7 +74,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
           (context) => lookUpHost(context, step.on ?? '').container?.status === 'absent',
         ),
       ),
-      ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), retireFilesSteps(plan)),
+      ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), retireFilesSteps(plan, saved)),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),
     ],
   };

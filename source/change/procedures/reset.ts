@@ -195,7 +195,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     steps: (saved) => [
       member ? resetPreCheck(target, resetTarget) : beforeRetiring(plan, resetPreCheck(target, resetTarget)),
       member ? { stop, work: [wipe(saved)], start } : { stop, work: [disable, wipe(saved)] },
-      ...(member ? [] : retireFilesSteps(plan)),
+      ...(member ? [] : retireFilesSteps(plan, saved)),
       ...otherHosts.map((peer) => removeTombstonesStep(peer, id)),
       finalCheck({ preconditions: member ? rejoinedChecks(resetTarget) : stayedOutChecks(resetTarget) }),
     ],

@@ -6,9 +6,10 @@ import { type CheckContext, readsOn } from '../checks/check.ts';
 import { pinnedContainers } from '../checks/network/relocation.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
 import { alsoReading, alsoSaving } from './builders.ts';
+import { describeSharedFiles } from './retire.ts';
 import type { Step } from './step.ts';
 
-// What the removal of a peer leaves to a person: names in use that nobody serves, and fixed addresses that can move now.
+// What the removal of a peer leaves to a person: shared files, names in use that nobody serves, and fixed addresses that can move now.
 
 const state = defineState({
   namesInUse: listField('names-in-use'),
@@ -51,10 +52,10 @@ export function withOrphanedNamesCheck(
   });
 }
 
-/** Says what is left to do about the containers of a removed peer; undefined if nothing is. */
+/** Says what is left to do about the files and containers of a removed peer; undefined if nothing is. */
 export function describeAftermath(saved: SavedState): Message | undefined {
   const { unserved = [], mayBeServed, unsavedNames, pinned, pinnedCount } = state.read(saved);
-  const sentences: Message[] = [];
+  const sentences: Message[] = [describeSharedFiles(saved) ?? []].flat();
   const nobody = mayBeServed ? 'No host that could be read' : 'Nobody';
   if (unserved.length > 0)
     sentences.push(

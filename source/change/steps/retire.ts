@@ -60,6 +60,13 @@ const readersOf = (plan: Retirement, file: StoredFile, context: CheckContext): r
 const isShared = ({ name, origin }: StoredFile, { saved }: CheckContext): boolean =>
   state.read(saved).sharedFiles?.includes(name) ?? origin?.isMounted === true;
 
+/** Says which files the removed host keeps as they are; undefined if it shares none. */
+export function describeSharedFiles(saved: SavedState): string | undefined {
+  const { sharedFiles = [] } = state.read(saved);
+  if (sharedFiles.length === 0) return undefined;
+  return `The removed host can still read any peers and password in ${listNames(sharedFiles.map(displayPath))}, which it shares with the members.`;
+}
+
 /** Returns the passwords to look for. A member still has the one that an earlier edit has taken from the host. */
 const passwordsOf = (plan: Retirement, context: CheckContext): readonly string[] =>
   [plan.target.address, ...membersOf(plan).slice(0, 1)]
@@ -186,7 +193,7 @@ const ownFiles = (facts: HostFacts, context: CheckContext) =>
   filesWithOwnBackups(facts, (file) => isShared(file, context));
 
 /** Returns the steps after which a removed host can't rejoin by a manual start, and has no copy of the password. */
-export function retireFilesSteps(plan: Retirement): readonly Step[] {
+export function retireFilesSteps(plan: Retirement, saved: SavedState): readonly Step[] {
   const id = plan.target.address;
   const title = msg`Delete PEERS and the password on ${hostRef(id)}`;
   const label = 'clean config';
@@ -195,7 +202,9 @@ export function retireFilesSteps(plan: Retirement): readonly Step[] {
       title,
       label,
       group: { id: 'retire', title: () => title, label: () => label },
-      why: msg`Without PEERS and the password, ${hostRef(id)} can't join again. Its other settings stay.`,
+      why:
+        describeSharedFiles(saved) ??
+        msg`Without PEERS and the password, ${hostRef(id)} can't join again. Its other settings stay.`,
       on: id,
       optional: msg`only if the disk of ${hostRef(id)} will be wiped`,
       preconditions: canRunAsRoot(id).map(readsOnlyFiles),

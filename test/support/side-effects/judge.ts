@@ -326,7 +326,11 @@ const settingsOf = (file: FileRecord | undefined): string[] =>
  * files that it got, as long as they start nothing and have no password.
  */
 export const judgeUndo = (
-  observed: Pick<Observed, 'before' | 'after' | 'passwords'> & { readonly outside: readonly string[] },
+  observed: Pick<Observed, 'before' | 'after' | 'passwords'> & {
+    readonly outside: readonly string[];
+    /** A host that was added again. A file that everybody could read gets the password back only with mode 600. */
+    readonly readded?: string;
+  },
 ): string[] =>
   onEachHost(observed, (old, now, host) => {
     const isOutside = observed.outside.includes(host);
@@ -339,11 +343,17 @@ export const judgeUndo = (
       if (!was && is && isScript(is)) return [];
       const added = without(settingsOf(is), settingsOf(was));
       const isSecret = (line: string) => observed.passwords.some((password) => line.includes(password));
+      const isClosed =
+        host === observed.readded && was?.mode === '644' && is?.mode === '600' && isSecret(is.text);
       return [
         ...without(partsOf(was), partsOf(is)).map((part) => `${path} lacks "${part}"`),
         ...added.map((line) => (!isOutside || isSecret(line)) && `${path} still has "${line}"`),
         ...(['target', 'owner', 'mode'] as const).map(
-          (field) => !!was && was[field] !== is?.[field] && `the ${field} of ${path}`,
+          (field) =>
+            !!was &&
+            was[field] !== is?.[field] &&
+            !(field === 'mode' && isClosed) &&
+            `the ${field} of ${path}`,
         ),
       ];
     };

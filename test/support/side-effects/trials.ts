@@ -153,7 +153,7 @@ export async function runTrial(kind: ChangeKind, site: Drawn) {
   const [violations, refusals]: [string[], string[]] = [[], []];
   const first = record();
   const judgeWayBack = (outside: readonly string[] = []) =>
-    violations.push(...judgeUndo({ ...words, before: first, after: record(), outside }));
+    violations.push(...judgeUndo({ ...words, before: first, after: record(), outside, readded: leaving }));
 
   const run = async (change: Change, leaves?: string | null): Promise<boolean> => {
     const before = record();

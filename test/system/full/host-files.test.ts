@@ -162,7 +162,9 @@ describe('a file that the members read too', () => {
     [UNIT, 'launch-line'],
   ] as const)('keeps its password and its backups when a host is removed: %s', async (path, password) => {
     const { attempt, machine, findings, shared } = await share(path, password);
-    expect(flat(await attempt(remove))).toContain(`warning: h3 shares ${path} with h1 h2`);
+    const removal = await attempt(remove);
+    expect(flat(removal)).toContain(`warning: h3 shares ${path} with h1 h2`);
+    expect(JSON.stringify(removal.log)).toContain(`can still read any peers and password in ${path}`);
     expect(readFileSync(shared, 'utf8')).toContain(PASSWORD);
     expect([existsSync(`${shared}.weave-console-old`), machine(h3).enabled]).toEqual([true, false]);
     expect(machine(h1).files.read(FILE)).toContain(`"${h1} ${h2}"`);

@@ -16,6 +16,7 @@ import { unitTexts, withSecretsRevealed } from '../../../host/predicted-facts.ts
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
 import { isAboutRestarts } from '../../../host/startup/crash-restart.ts';
 import { fatalObstacle, type Obstacle } from '../../../host/startup/obstacle.ts';
+import { withUnitPassword } from '../../../host/startup/retired-files.ts';
 import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { mentions, settingsOfHost } from '../../../host/startup/startup-settings.ts';
 import { hasPlainUnitPaths, needsOfNewUnit, unitName, unitText } from '../../../remote/unit.ts';
@@ -42,7 +43,13 @@ import { mergeIssues } from '../merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../result.ts';
 import { obstaclesToIssues } from '../service/obstacles.ts';
 import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
-import { type ConfigCopy, hostSpecificTestFor, membersExcept, prepareConfigCopy } from './config-copy.ts';
+import {
+  type ConfigCopy,
+  copiedUnitFileText,
+  hostSpecificTestFor,
+  membersExcept,
+  prepareConfigCopy,
+} from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 
 // Checks of weave's systemd unit on a host that joins the cluster or has its config synced. The host either keeps its
@@ -158,6 +165,10 @@ export const unitReplaceable = (
       const { targetFacts, rules, from } = copy;
       if (targetFacts.unitFile.content === null)
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
+      // The drop-ins of a former member still fit its unit, if that only gets the password back.
+      const text = layout?.isJoining && copiedUnitFileText(copy, null, 'launch');
+      if (text && text === withUnitPassword(copy.sourceFacts, targetFacts.unitFile.content.reveal(), text))
+        return null;
       const uncopiedSetting = settingsInUnit(targetFacts).find((setting) => {
         const path = pathOnHost(setting.directive.path, targetFacts.setup?.root);
         const isDropIn = path.startsWith(`${ADMIN_UNIT_DIR}/`) && path.endsWith('.conf');
