@@ -51,9 +51,10 @@ const repairPath: Handwork = {
   },
 };
 
-/** Whether a host is dead, or a removal has taken its file away. */
+/** Whether a host is dead, or a removal has taken its list away. */
 export const isLost = ({ isDead, isReinstalled, machine, managedFile, environmentFile }: Host): boolean =>
-  isDead || (machine.host.up && !isReinstalled && managedFile !== null && environmentFile === null);
+  isDead ||
+  (machine.host.up && !isReinstalled && managedFile !== null && !environmentFile?.includes('PEERS='));
 
 /** What can happen to one host. */
 export const hostFaults = {

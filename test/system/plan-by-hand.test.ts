@@ -45,7 +45,7 @@ const clusterOf = async (site: Site) => {
     .toEqual([]);
   const { states, members, owned } = await statusAfter(site.demo);
   const hosts = addresses(4).map((address) => ({
-    files: ['etc/sysconfig/weave', unitPlace].map((place) => fileOn(site, address, place)),
+    files: ['etc/sysconfig/weave', unitPlace].map((place) => fileOn(site, address, place)?.replace('\0', '')),
     enabled: folderOn(site, address, 'etc/systemd/system/multi-user.target.wants'),
   }));
   const dialled = site.demo.testbed.world.weavers().map(({ direct }) => direct.toSorted());

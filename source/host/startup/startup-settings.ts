@@ -141,7 +141,7 @@ export const findVariableUse = (facts: HostFacts, name: string): string | undefi
 /** Matches the settings that must be the same for peers to link, so that a difference is always a fault. */
 const ALWAYS_SHARED =
   /^(?:--(?:password|ipalloc-range|port|mtu)|WEAVE_(?:PASSWORD|MTU|PORT|VERSION)|PEERS)$| launch$/;
-export const SUBNET = '--ipalloc-default-subnet';
+const SUBNET = '--ipalloc-default-subnet';
 
 /**
  * Whether there are at least `least` values, all set and all different. Two are too few by default: one may simply be

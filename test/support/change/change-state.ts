@@ -153,7 +153,8 @@ export const expectRemoved = async (
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
     expect(folderOn(site, host, 'etc/sysconfig')).toHaveLength(2);
   }
-  expect(folderOn(site, target, 'etc/sysconfig')).toEqual([]);
+  expect(folderOn(site, target, 'etc/sysconfig')).toEqual(['weave']);
+  expect(fileOn(site, target, 'etc/sysconfig/weave')).toBe('CHECKPOINT_DISABLE=1\n');
   expect(folderOn(site, target, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);
   const { peers, spares } = site.demo.testbed;
   const gone = [...peers, ...spares].find(({ host }) => host.address === target);

@@ -20,8 +20,8 @@ export const belongings = {
   dropIn: spreads,
   /** A comment and a directive in the unit. */
   directive: ['none', 'same', 'one'],
-  /** An option beside the peers. */
-  subnet: ['none', 'each', 'one'],
+  /** An option beside the peers. If only some hosts had it, the cluster would not be healthy. */
+  subnet: ['none', 'each'],
   copies: ['none', 'editors'],
   mode: ['600', '640', '644'],
   storage: ['own', 'link', 'shared-file', 'shared-folder', 'shared-password'],

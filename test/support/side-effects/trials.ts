@@ -88,13 +88,11 @@ const trials: Readonly<Record<ChangeKind, Trial>> = {
     needs: [{ password: 'none' }, ...inFile],
   },
   'password-off': { target: null, needs: inFile.filter(({ password }) => password !== 'own-variable') },
-  // The unit's own text and weave's options are what a sync is there to make the same.
+  // The unit's own text is what a sync is there to make the same.
   align: {
     target: h1,
     prepare: addLine,
-    needs: ownLists.flatMap((parts) =>
-      (['none', 'each'] as const).map((subnet) => ({ ...parts, subnet, directive: 'same' })),
-    ),
+    needs: ownLists.map((parts) => ({ ...parts, directive: 'same' })),
   },
   adopt: {
     target: null,

@@ -26,12 +26,7 @@ import { linesThatKeepRestart, withServiceLines } from '../../../host/startup/cr
 import { environmentFiles } from '../../../host/startup/effective-unit.ts';
 import { withUnitPassword } from '../../../host/startup/retired-files.ts';
 import { analyzeStartup, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
-import {
-  inferHostSpecificTest,
-  isOfOtherProgram,
-  SUBNET,
-  settingsOfHost,
-} from '../../../host/startup/startup-settings.ts';
+import { inferHostSpecificTest, isOfOtherProgram } from '../../../host/startup/startup-settings.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
 
@@ -68,10 +63,7 @@ export const hostSpecificTestFor = memoize(
     inferHostSpecificTest([...completeMembers(context).values()].map(({ facts }) => facts)),
 );
 
-/**
- * Returns the test for a host's own settings. A joining host counts as a member here, since it may have been one, and
- * it keeps a subnet that it has.
- */
+/** Returns the test for a host's own settings. A joining host counts as a member here, since it may have been one. */
 function ownSettingsTest(context: CheckContext, to: HostConfig, facts: HostFacts): HostSpecificTest {
   const amongMembers = hostSpecificTestFor(context);
   if (!to.layout?.isJoining) return amongMembers;
@@ -79,8 +71,7 @@ function ownSettingsTest(context: CheckContext, to: HostConfig, facts: HostFacts
     ...membersExcept(context, to.address).map((host) => host.facts),
     facts,
   ]);
-  const hasSubnet = settingsOfHost(facts).has(SUBNET);
-  return (setting) => amongMembers(setting) || amongAll(setting) || (hasSubnet && setting.name === SUBNET);
+  return (setting) => amongMembers(setting) || amongAll(setting);
 }
 
 /** Returns the members whose files were read, except for `ids`. Their files show what all hosts have in common. */
