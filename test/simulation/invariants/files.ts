@@ -24,7 +24,7 @@ export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }
       if (now === before) continue;
       files.set(host, now);
       if (now !== null && now === host.managedFile) continue;
-      const hasNoList = listIn(now, hosts) === undefined;
+      const hasNoList = !listIn(now, hosts)?.length;
       if (hasNoList && (removed.has(host.address) || host.isReinstalled || isOut(host.address))) continue;
       // The files of a successor are written before the old peer is removed, and weave starts there only afterwards.
       const replaced = [...inFlight.values()].flatMap(({ wish: { joining, leaving = [] } }) =>
