@@ -343,8 +343,11 @@ export const judgeUndo = (
       if (!was && is && isScript(is)) return [];
       const added = without(settingsOf(is), settingsOf(was));
       const isSecret = (line: string) => observed.passwords.some((password) => line.includes(password));
+      // Only root may read a file that has got the password, and a removal opens none again.
       const isClosed =
-        host === observed.readded && was?.mode === '644' && is?.mode === '600' && isSecret(is.text);
+        was?.mode === '644' &&
+        is?.mode === '600' &&
+        (isOutside || (host === observed.readded && isSecret(is.text)));
       return [
         ...without(partsOf(was), partsOf(is)).map((part) => `${path} lacks "${part}"`),
         ...added.map((line) => (!isOutside || isSecret(line)) && `${path} still has "${line}"`),
