@@ -19,7 +19,7 @@ import { isUnitStarting, untestedFilters } from './traffic/path-faults.ts';
 export type Gap = HostGap & { readonly host: HostAddress };
 
 /** The state of the lock, as `status --json` names it. */
-export type LockState = 'free' | 'held' | 'left-behind' | 'unreadable' | 'unknown';
+export type LockSummary = 'free' | 'held' | 'left-behind' | 'unreadable' | 'unknown';
 
 const PENDING: GapReason = { cause: 'pending', because: 'the host was not read yet' };
 
@@ -100,5 +100,5 @@ function whyLockUnknown(view: ClusterView): GapReason {
 }
 
 /** Returns the gaps of the hosts, and that of the lock, which belongs to no single host. */
-export const gapsWithLock = (view: ClusterView, lock?: LockState): readonly HostGap[] =>
+export const gapsWithLock = (view: ClusterView, lock?: LockSummary): readonly HostGap[] =>
   lock === 'unknown' ? [...listGaps(view), { subject: 'lock', ...whyLockUnknown(view) }] : listGaps(view);

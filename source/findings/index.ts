@@ -16,7 +16,7 @@ import {
   type StatusText,
 } from '../cluster/describe/peer-status.ts';
 import { withSyncSource } from '../cluster/describe/sync-sources.ts';
-import { gapsWithLock, type LockState, listGaps } from '../cluster/gaps.ts';
+import { gapsWithLock, type LockSummary, listGaps } from '../cluster/gaps.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { countSides } from '../cluster/ipam/sides.ts';
 import { findMoves } from '../cluster/members/moves.ts';
@@ -277,7 +277,7 @@ const describeFailedReadings = (view: ClusterView): StatusText => {
 };
 
 /** Returns the headline for a cluster with nothing worse than notes. It says what is not known yet. */
-const describeWithoutProblems = (view: ClusterView, lock?: LockState): StatusText => {
+const describeWithoutProblems = (view: ClusterView, lock?: LockSummary): StatusText => {
   // Most findings leave out the hosts that a running change is about.
   const changing = changedHosts(view.change);
   const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');
@@ -320,7 +320,7 @@ const describeWorstProblem = (worst: Finding, problemCount: number): Headline =>
 };
 
 /** Returns the headline for the health of the cluster: its worst problem, what was not checked, or `healthy`. */
-export const describeHealth = (view: ClusterView, lock?: LockState): Headline => {
+export const describeHealth = (view: ClusterView, lock?: LockSummary): Headline => {
   if (view.quorum.ipam.phase === 'split')
     return { tone: 'critical', text: `SPLIT: ${countSides(view)} clusters` };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };

@@ -1,5 +1,5 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { gapsWithLock, type LockState } from '../cluster/gaps.ts';
+import { gapsWithLock, type LockSummary } from '../cluster/gaps.ts';
 import { isFailedReading } from '../host/facts/fact-gaps.ts';
 import { collectFindings } from './index.ts';
 
@@ -28,7 +28,7 @@ export const isKnownVerdict = (verdict: Verdict): boolean =>
  * Returns the verdict for this cluster view and lock state. The lock of a running change doesn't affect it, but an
  * abandoned or unreadable lock counts as degraded. `not-checked`: no fault shows, but a reading has failed.
  */
-export const judgeCluster = (view: ClusterView, lock?: LockState): Verdict => {
+export const judgeCluster = (view: ClusterView, lock?: LockSummary): Verdict => {
   const polls = view.peers.map(({ host }) => host.poll);
   const isAnswered = view.peers.some(({ host: { poll, reading } }) => {
     if (reading?.kind === 'facts') return true;

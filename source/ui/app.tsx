@@ -197,7 +197,7 @@ export function App(props: AppProps) {
       const isWholeQuestionShown = baseScreen === 'change' && change !== null && !drawn.cut;
       return {
         content: screenContent(context, drawn),
-        confirmationId: isWholeQuestionShown ? pendingQuestionKey(change, context.panel) : null,
+        questionKey: isWholeQuestionShown ? pendingQuestionKey(change, context.panel) : null,
         ask: at.screen === 'dialog' ? at.dialog : null,
         need: neededAttention(context),
         interruptsWait: context.panel?.interruptsWait === true,

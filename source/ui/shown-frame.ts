@@ -2,13 +2,13 @@ import type { Millis } from '../base/time.ts';
 import type { Dialog } from './dialogs.ts';
 
 /**
- * The question that a key press can answer on a rendered frame. `confirmationId` identifies the step or warning that
+ * The question that a key press can answer on a rendered frame. `questionKey` identifies the step or warning that
  * waits for confirmation; `ask` is the open dialog. Each is null if there is none.
  */
-export type Answerable = { readonly confirmationId: number | string | null; readonly ask: Dialog | null };
+export type Answerable = { readonly questionKey: string | null; readonly ask: Dialog | null };
 
 /** The `Answerable` of a frame without a question. */
-export const nothingToAnswer: Answerable = { confirmationId: null, ask: null };
+export const nothingToAnswer: Answerable = { questionKey: null, ask: null };
 
 /** The notice for a key that came before its question could have been read. */
 export const tooSoonNotice = 'Key ignored: it came too soon. Read the question, then press the key again.';
@@ -49,9 +49,8 @@ export class ShownFrame {
 
   /** Records that the newest frame was written to the terminal. */
   written(): void {
-    const { confirmationId, ask } = this.#drawn;
-    if (confirmationId !== this.#shown.confirmationId || ask !== this.#shown.ask)
-      this.#shownSince = this.#now();
+    const { questionKey, ask } = this.#drawn;
+    if (questionKey !== this.#shown.questionKey || ask !== this.#shown.ask) this.#shownSince = this.#now();
     this.#shown = this.#drawn;
   }
 

@@ -57,6 +57,19 @@ const edges = sources.flatMap((path) =>
   })),
 );
 
+/** Returns at least one circle, of any length, if these imports have one. */
+function circlesIn(all: readonly { path: string; to: string }[]): string[] {
+  const imports = Map.groupBy(all, ({ path }) => path);
+  const visited = new Set<string>();
+  const circlesFrom = (path: string, way: readonly string[]): string[] => {
+    if (way.includes(path)) return [[...way.slice(way.indexOf(path)), path].join(' -> ')];
+    if (visited.has(path)) return [];
+    visited.add(path);
+    return (imports.get(path) ?? []).flatMap(({ to }) => circlesFrom(to, [...way, path]));
+  };
+  return [...new Set([...imports.keys()].flatMap((path) => circlesFrom(path, [])))];
+}
+
 describe('the layers', () => {
   it('reads real imports', () => {
     expect(edges.filter((edge) => edge.path === 'source/ports.ts').length).toBeGreaterThan(2);
@@ -87,28 +100,17 @@ describe('the layers', () => {
   });
 
   it('has no import circle, not even of types', () => {
-    const imports = Map.groupBy(edges, ({ path }) => path);
-    const visited = new Set<string>();
-    const circlesFrom = (path: string, way: readonly string[]): string[] => {
-      if (way.includes(path)) return [[...way.slice(way.indexOf(path)), path].join(' -> ')];
-      if (visited.has(path)) return [];
-      visited.add(path);
-      return (imports.get(path) ?? []).flatMap(({ to }) => circlesFrom(to, [...way, path]));
-    };
-    expect(sources.flatMap((path) => circlesFrom(path, []))).toEqual([]);
+    expect(circlesIn(edges)).toEqual([]);
   });
 
-  it('lets no two folders of a change import each other, but for one pair', () => {
+  it('has no circle among the folders of a change', () => {
     const folderIn = (path: string) => /^source\/change\/([^/]+)\//.exec(path)?.[1];
-    const uses = new Set(edges.map(({ path, to }) => `${folderIn(path)} ${folderIn(to)}`));
-    const folders = [...new Set(sources.flatMap((path) => folderIn(path) ?? []))];
-    const pairs = folders.flatMap((one) =>
-      folders.flatMap((other) =>
-        one < other && uses.has(`${one} ${other}`) && uses.has(`${other} ${one}`) ? [[one, other]] : [],
-      ),
-    );
+    const uses = edges.flatMap((edge) => {
+      const [path, to] = [folderIn(edge.path), folderIn(edge.to)];
+      return path && to && path !== to ? { path, to } : [];
+    });
     // The engine logs a question in the words of the screen.
-    expect(pairs).toEqual([['describe', 'engine']]);
+    expect(circlesIn(uses.filter(({ path, to }) => path !== 'engine' || to !== 'describe'))).toEqual([]);
   });
 
   it('keeps the pure core free of Node, ssh2, Ink and React', () => {

@@ -12,7 +12,7 @@ import type { Wish } from './changes.ts';
 import type { Console } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
-import type { Turn } from './invariants/commands.ts';
+import type { ConsoleSession } from './invariants/commands.ts';
 import { listIn } from './invariants/files.ts';
 import type { History } from './invariants/history.ts';
 import { isDrained } from './invariants/hooks.ts';
@@ -60,7 +60,7 @@ export class Person {
   readonly name: string;
   readonly routes: readonly Route[];
   console: Console | null = null;
-  turn: Turn | null = null;
+  turn: ConsoleSession | null = null;
   operator: LiteralOperator | null = null;
   patience = 4_000;
   /** Of the last job. */

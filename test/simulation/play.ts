@@ -6,7 +6,7 @@ import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { isLost } from './faults.ts';
 import { blinding, happen } from './happen.ts';
 import { watchApplications } from './invariants/applications.ts';
-import { commandJudge, type Turn } from './invariants/commands.ts';
+import { type ConsoleSession, commandJudge } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
 import { watchDowntimes } from './invariants/downtimes.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
@@ -42,7 +42,7 @@ const REST = 300_000;
 /** From a colleague's work to the next look at a console: weave has noticed a dead link by then. */
 const ROUND_REST = 70_000;
 
-type Sender = { readonly person: Person; readonly turn: Turn };
+type Sender = { readonly person: Person; readonly turn: ConsoleSession };
 
 const STOPS = /^(?:unit|weave)-(?:stop|restart|reset)$/;
 

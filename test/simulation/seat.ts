@@ -15,13 +15,13 @@ import { beginsJob } from '../../source/change/steps/job.ts';
 import { ROLLBACK_CHECK_ID, receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { textOf } from '../support/plans/messages.ts';
-import type { Turn } from './invariants/commands.ts';
+import type { ConsoleSession } from './invariants/commands.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
 import type { Process } from './world/process.ts';
 
 export type SeatParts = {
-  readonly turn: Turn;
+  readonly turn: ConsoleSession;
   readonly process: Process;
   readonly history: History;
   readonly log: Log;

@@ -1,4 +1,3 @@
-import { memoize } from '../../base/memoize.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import type { Gap } from '../../cluster/gaps.ts';
 import { rangesOverlap } from '../../host/address.ts';
@@ -11,9 +10,6 @@ import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
-import { outagesOf } from '../engine/expected-outages.ts';
-import type { Run } from '../engine/run.ts';
-import { buildTasks } from '../engine/tasks.ts';
 
 // Who depends on the hosts whose weave a change stops, at the moment of their reading. No check asks this, since
 // connections come and go.
@@ -188,9 +184,3 @@ export function findAffected(
     gaps: sites.flatMap((site) => gapsOf(site, stopped.includes(site))),
   };
 }
-
-/** Returns who is affected by the steps of a plan; null if it stops no running weave. */
-export const affectedBy = memoize((run: Run): Affected | null => {
-  const groups = buildTasks(run).map(({ steps }) => outagesOf(run, steps).flatMap(({ hosts }) => hosts));
-  return run.context && findAffected(run.context, groups);
-});

@@ -1,32 +1,35 @@
+import { endSentence } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
-import type { Run } from '../engine/run.ts';
+import type { Run, RunLock, StepPhase } from '../engine/run.ts';
 import { currentTask, hostCount } from '../engine/tasks.ts';
 import { renderForRun } from '../engine/titles.ts';
 import { currentOutages } from '../history/outages.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
-import type { Step } from '../steps/step.ts';
-import { withAfterStart } from './after-start.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import { blockedState, type LikelyCause } from './blocked.ts';
-import { checkingWait } from './checking.ts';
-import { drainWait, withDrainedHosts } from './drain.ts';
-import { endedPanel, type LockExit, releasingPanel } from './ended.ts';
+import {
+  drainWait,
+  withDrainedHosts,
+  withHostsLeftDrained,
+  withOutageClock,
+  withSlowDrains,
+} from './drain.ts';
+import { endedPanel, type LockExit, noteFacts, releasingPanel } from './ended.ts';
 import { withHeldHosts } from './held-hosts.ts';
-import { withOutageClock, withSlowDrains } from './joint-outage.ts';
-import { withHostsLeftDrained } from './left-drained.ts';
-import { lockWait } from './lock.ts';
 import { maintenanceState } from './maintenance.ts';
-import { noteFacts } from './note.ts';
 import type { FindObstacles } from './obstacles.ts';
 import {
   type DraftPanel,
+  indentedLine,
   isPlan,
   leaveAction,
   line,
@@ -37,13 +40,45 @@ import {
   withNotices,
 } from './panel.ts';
 import { planPanel } from './plan-panel.ts';
-import { failedPanel, runningWait, uncertainPanel, verifyingWait } from './progress.ts';
+import { checkingWait, failedPanel, runningWait, uncertainPanel, verifyingWait } from './progress.ts';
 import { aheadPanel, questionPanel, withWaitingAnswer } from './question.ts';
 import { isWait, type StepState, type Wait, waitPanel } from './wait.ts';
+import { withAfterStart } from './waiting.ts';
 import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
 // of its current step.
+
+const RESTORE_MAJORITY =
+  'Bring back a majority of the peers, or your connection to them. If they are dead for good, pause: the dashboard then says how to go on without a majority.';
+const RESTORE_WAY = 'SSH fails on its way to the peers, as at a jump host. Bring that way back.';
+
+/** Returns the wait for a lock that is suspended. */
+function lockWait(
+  run: Run,
+  { why, since }: Extract<RunLock, { kind: 'suspended' }>,
+  { phase }: StepPhase,
+  now: Millis,
+): Wait {
+  const { context, procedure } = run;
+  const hosts = hostAddresses(procedure.hosts);
+  const isWayBroken = hosts.some((id) => {
+    const poll = context && lookUpHost(context, id).state?.poll;
+    return poll?.kind === 'silent' && poll.why.unasked && poll.why.waitsFor === undefined;
+  });
+  const mayRun = phase === 'running' || phase === 'uncertain';
+  return {
+    title: 'lock not confirmed',
+    awaited: 'Waiting for a majority of the peers to confirm the lock.',
+    since: since ?? now,
+    hosts,
+    needs: 'login',
+    seen: [indentedLine(endSentence(why))],
+    obstacles: [{ text: isWayBroken ? RESTORE_WAY : RESTORE_MAJORITY, explains: hosts }],
+    outlook: `${mayRun ? 'The command that was sent may still run.' : 'Nothing runs meanwhile.'} The change goes on when the lock is confirmed.`,
+    actions: [leaveAction(run)],
+  };
+}
 
 /** Chooses the panel or the wait of a change that has not ended, by the state of its lock and the phase of its current step. */
 const currentStepState = (

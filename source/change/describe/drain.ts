@@ -1,9 +1,20 @@
-import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import { formatClock, hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { HOOK_TIME } from '../../remote/hooks.ts';
-import { preparedHosts } from '../engine/preparation.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { isUnreachable } from '../engine/absence.ts';
+import { openJointOutage, slowHosts } from '../engine/joint-outage.ts';
+import { currentPreparation, preparedHosts } from '../engine/preparation.ts';
 import type { Run } from '../engine/run.ts';
+import { currentStep } from '../engine/run-update.ts';
+import { owesByChange } from '../history/debts.ts';
 import { hookOfDetour, TIME_LIMIT } from '../hooks/describe.ts';
+import { nobodyOf } from '../outages/describe.ts';
+import { stepHosts } from '../steps/step.ts';
 import { type DraftPanel, indentedLine, line, panelAction, warningLine, withNotices } from './panel.ts';
 import type { Wait } from './wait.ts';
 
@@ -61,3 +72,68 @@ export function describeLeftDrain({ prepared: drained }: Run): Message | null {
   const hosts = listHosts(drained.map(({ on }) => on));
   return msg`Weave is not stopped on ${hosts}. Once its drain has ended, the host runs after-start by itself.`;
 }
+
+/** A drain that was broken off leaves its host out of service. After a reboot, no watchdog puts it back. */
+function describeLeftHost(run: Run, context: CheckContext, id: HostAddress): Message | null {
+  const drain = run.prepared.find(({ on }) => on === id);
+  if (isUnreachable(context, id)) return drain ? msg`${hostRef(id)} may still be drained.` : null;
+  if (!owesByChange(context, id, run.id)) return null;
+  const bootId = knownValue(lookUpHost(context, id).state?.lastReading?.facts.bootId);
+  const hasRebooted = bootId && drain?.bootId && bootId !== drain.bootId;
+  return msg`${hostRef(id)} ${hasRebooted ? 'has rebooted, and ' : ''}is still drained. It stays out of service until its hook after-start runs.`;
+}
+
+/** Begins the panel of a stop that has not happened with the hosts that an earlier attempt has left drained. */
+export function withHostsLeftDrained(run: Run, shown: DraftPanel): DraftPanel {
+  const [step, { context }] = [currentStep(run), run];
+  const isIdle = ['failed', 'blocked', 'ready'].includes(run.phases[run.at]?.phase ?? '');
+  if (!step || !context || !isIdle || !currentPreparation(run) || run.sent.has(step.id)) return shown;
+  const left = stepHosts(step).flatMap((id) => {
+    const text = preparedHosts(run).includes(id) ? null : describeLeftHost(run, context, id);
+    return text === null ? [] : { id, text };
+  });
+  if (left.length === 0) return shown;
+  const canPutBack = ({ id }: (typeof left)[number]) =>
+    run.lock.kind === 'held' && run.prepared.some(({ on }) => on === id) && !isUnreachable(context, id);
+  const notices = left.map(({ text }) => warningLine(text));
+  const putBack = panelAction('pause', msg`put ${listHosts(left)} back into service, and pause`, 'put back');
+  return {
+    ...withNotices(shown, notices),
+    actions: shown.actions.map((one) => (one.action === 'pause' && left.every(canPutBack) ? putBack : one)),
+  };
+}
+
+// What the screens say while hosts that were drained at once serve nobody.
+
+/** A drain that takes longer costs more than the restart that it prepares. */
+const SLOW_DRAIN: Millis = 10_000;
+
+/** Returns the wait for such a drain, with the ways to end it. Any other wait stays as it is. */
+export function withSlowDrains(run: Run, wait: Wait, now: Millis): Wait {
+  const hosts = slowHosts(run);
+  if (hosts.length === 0 || run.lock.kind !== 'held') return wait;
+  const text = msg`The restart waits for before-stop on ${listHosts(hosts)}, for up to ${TIME_LIMIT}.`;
+  const isSlow = now - wait.since >= SLOW_DRAIN;
+  return {
+    ...wait,
+    ...(isSlow ? { obstacles: [{ text }], seen: [] } : { seen: [indentedLine(text)] }),
+    actions: [
+      panelAction('stop-waiting', 'stop waiting, and restart now', 'stop waiting'),
+      panelAction('pause', 'stop waiting, put all back into service, and pause', 'put back'),
+    ],
+  };
+}
+
+/** Begins a panel with the time that the outage has lasted. */
+export function withOutageClock(run: Run, shown: DraftPanel, now: Millis): DraftPanel {
+  const outage = openJointOutage(run);
+  if (outage === undefined) return shown;
+  const text = msg`${nobodyOf(outage)} has served for ${formatClock(now - outage.since)}, since the first drain.`;
+  return withNotices(shown, [warningLine(text)]);
+}
+
+/** Returns the question whether to stop waiting, and what to know before answering it. */
+export const describeInterruption = (run: Run): readonly Message[] => [
+  msg`Stop waiting for the drain of ${listHosts(slowHosts(run))}, and restart now?`,
+  'This kills before-stop there. What it was waiting for, such as an open request, may fail in the restart. The log keeps your decision.',
+];

@@ -1,6 +1,7 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
 import { allHostRefs, type Message, messageKey, msg, pathRef } from '../../base/text/message.ts';
+import type { FileDiff } from '../../host/files/file-diff.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
@@ -16,12 +17,37 @@ import {
   stepCommands,
   stepDiff,
 } from '../steps/step.ts';
-import { diffLine, diffLines } from './diff-lines.ts';
-import { type DraftLine, indentedLine, line, pastedLine, renderPanelLines } from './panel.ts';
+import {
+  type DraftLine,
+  indentedLine,
+  line,
+  type PanelLine,
+  pastedLine,
+  renderPanelLines,
+  verbatimLine,
+} from './panel.ts';
 
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
   details.map((text) => indentedLine(text));
+
+/** Builds the panel line for a line of a diff, which begins with its sign. */
+const diffLine = (text: string): PanelLine => verbatimLine(text, text.startsWith('+') ? 'good' : 'warning');
+
+/** Builds the panel lines of a diff. Where a list of peers doesn't fit, they name only the peers that come and go. */
+export const diffLines = ({ lines, peerLists }: FileDiff): readonly PanelLine[] =>
+  lines.map((text, index) => {
+    const list = peerLists.find(({ first, count }) => index >= first && index < first + count);
+    if (!list) return diffLine(text);
+    const { variable, removed, added, first, count } = list;
+    const summary = [
+      ...removed.map((peer) => `- ${variable}: remove ${peer}`),
+      ...added.map((peer) => `+ ${variable}: add ${peer}`),
+    ];
+    const columns = Math.max(...lines.slice(first, first + count).map(({ length }) => length));
+    // On a narrow screen, the summary replaces the list's first line, and its other lines are dropped.
+    return { ...diffLine(text), narrow: { columns, lines: index === first ? summary.map(diffLine) : [] } };
+  });
 
 /** Returns the path of the file that a step changes, as its host sees it. */
 export const shownPath = (run: Run, step: Step): string | undefined => {

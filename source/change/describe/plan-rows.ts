@@ -1,14 +1,17 @@
+import { memoize } from '../../base/memoize.ts';
 import { formatDuration, listHosts } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
-import { affectedBy } from '../affected/affected.ts';
+import { type Affected, findAffected } from '../affected/affected.ts';
 import { affectedRows } from '../affected/describe.ts';
 import { applicationRows, forecastApplications } from '../applications/forecast.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { describeContainers } from '../checks/network/containers.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
+import { outagesOf } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
+import { buildTasks } from '../engine/tasks.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
 import { listOrCount, type Row } from '../row.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
@@ -64,6 +67,12 @@ const jumpHosts: Subject = (run, context) => {
       explanation: 'The other peers keep running. The lock is suspended until this host is back.',
     }));
 };
+
+/** Returns who is affected by the steps of a plan; null if it stops no running weave. */
+export const affectedBy = memoize((run: Run): Affected | null => {
+  const groups = buildTasks(run).map(({ steps }) => outagesOf(run, steps).flatMap(({ hosts }) => hosts));
+  return run.context && findAffected(run.context, groups);
+});
 
 const whoIsAffected: Subject = (run) => {
   const affected = affectedBy(run);

@@ -1,4 +1,10 @@
-import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../base/text/formatting.ts';
+import {
+  endSentence,
+  formatDuration,
+  formatTimeout,
+  listHosts,
+  lowerFirst,
+} from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -8,15 +14,18 @@ import type { PullProgress } from '../../remote/pull-progress.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckRecord, partsOfResult } from '../checks/result.ts';
 import { hostsInTheWay } from '../engine/absence.ts';
+import { batchCandidates } from '../engine/batch.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
+import { unreadGroupHosts } from '../engine/step-readings.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
-import { isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
+import { currentTask, isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
 import { hostName } from '../engine/titles.ts';
 import { savedOutages } from '../outages/outages.ts';
 import { beginsJob } from '../steps/job.ts';
+import { hostsToRead } from '../steps/reads.ts';
 import {
   commandOf,
   type Progress,
@@ -25,6 +34,7 @@ import {
   stableTime,
   startsWeave,
   stepHosts,
+  trafficOf,
 } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
 import type { Obstacle } from './obstacles.ts';
@@ -46,8 +56,56 @@ import {
 import { withoutRepeatedReasons } from './reasons.ts';
 import { USUAL_TIME, type Wait } from './wait.ts';
 
-// The waits and panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
-// it has failed. `run.at` is the index of the current step, and `step.on` is its host, or null if it has no single one.
+// The waits and panels of a step in progress: it is being checked, its command is running, its
+// result is being verified or is unknown, or it has failed. `step.on` is its host, or null if it has no single one.
+
+/** A shorter check gets no details, which would only flicker. */
+const DETAILS_AFTER: Millis = 2_000;
+
+/** Says what is being checked before a step. */
+function checkingText(run: Run, step: Step, since: Millis): Message {
+  if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
+  if (run.at === 0) return 'Checking all hosts once more before the first step.';
+  if (run.answer?.step === step.id)
+    return 'Checking that nothing has failed since the question was shown. The step then begins.';
+  if (run.prepared.length > 0)
+    return 'Checking that nothing has failed during the drain. The step then goes on.';
+  const retested = run.retests?.filter((retest) => retest.since === since).map(({ host }) => host) ?? [];
+  if (retested.length > 0) return msg`Testing the traffic again, because ${listHosts(retested)} may be back.`;
+  if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
+  const title = currentTask(run)?.title ?? step.title;
+  if (step.job && !beginsJob(step)) return msg`Checking what the host has done: ${lowerFirst(title)}`;
+  return msg`Checking before the next step: ${lowerFirst(title)}`;
+}
+
+/** Says which readings and which test the step has asked for at `since`, and has not got yet. */
+function pendingWork(run: Run, step: Step, since: Millis): readonly Message[] {
+  const { readings, traffic } = run.context ?? {};
+  const needed = [step, ...batchCandidates(run, step)].flatMap(hostsToRead);
+  const unread = needed.filter((id) => (readings?.get(id)?.at ?? Number.NEGATIVE_INFINITY) < since);
+  const hosts = [...new Set([...unread, ...unreadGroupHosts(run, step)])];
+  const test = traffic?.step === step.id && traffic.at >= since ? undefined : trafficOf(step);
+  return [
+    ...(hosts.length > 0 ? [msg`Reading the files, units and containers of ${listHosts(hosts)}`] : []),
+    ...(test ? [msg`Testing the traffic of ${listHosts(test.only ? [test.only] : test.hosts)}`] : []),
+  ];
+}
+
+/** Returns the wait of a step that is being checked since that time. */
+export function checkingWait(run: Run, step: Step, since: Millis, now: Millis): Wait {
+  const pending = now - since >= DETAILS_AFTER ? pendingWork(run, step, since) : [];
+  return {
+    title: 'checking',
+    awaited: checkingText(run, step, since),
+    since,
+    // The checks themselves say what is wrong with a host, and a question may follow.
+    hosts: [],
+    needs: 'login',
+    usualTime: 0,
+    seen: pending.map((text) => indentedLine(text, 'plain', '◐ ')),
+    actions: [leaveAction(run)],
+  };
+}
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 

@@ -126,7 +126,7 @@ export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phas
  * The state of the maintenance lock, as the run sees it. `none` is for a plan, which can't send anything. While
  * the lock is `suspended` the run doesn't go on. `lost` is final.
  */
-export type LockState =
+export type RunLock =
   | { readonly kind: 'none' }
   | { readonly kind: 'held' }
   | { readonly kind: 'suspended'; readonly why: string; readonly since?: Millis }
@@ -174,7 +174,7 @@ export type Run = {
   readonly accepted: readonly Secret[];
   /** The overridden checks, by `STEP/CHECK`: the check's result and the operator's `reason`. */
   readonly overridden: ReadonlyMap<string, CheckRecord & { readonly reason: string }>;
-  readonly lock: LockState;
+  readonly lock: RunLock;
   /** The highest confirmation id or attempt number so far. No number is used twice. */
   readonly lastNumber: number;
   /** The ids of the steps whose command may have run. */
@@ -265,7 +265,7 @@ export type RunEvent =
   /** Undo the change within this run, by switching to the steps of the procedure's `rollback`. */
   | { readonly kind: 'roll-back' }
   | { readonly kind: 'progress'; readonly attempt: number; readonly progress: Progress }
-  | { readonly kind: 'lock'; readonly lock: LockState };
+  | { readonly kind: 'lock'; readonly lock: RunLock };
 
 /** The variant of `RunEvent` of this kind. */
 export type EventOf<Kind extends RunEvent['kind']> = Extract<RunEvent, { kind: Kind }>;

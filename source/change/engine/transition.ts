@@ -25,7 +25,7 @@ import { stepCheckKey, waivableResults } from './preconditions.ts';
 import { withStalePreparations } from './preparation.ts';
 import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
-import type { EventOf, LockState, Run, RunEffect, RunEvent } from './run.ts';
+import type { EventOf, Run, RunEffect, RunEvent, RunLock } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import {
   allSteps,
@@ -261,7 +261,7 @@ const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
 };
 
 /** Applies a new state of the lock. A lost lock ends the run. */
-const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate => {
+const onLock = (run: Run, step: Step, lock: RunLock, now: Millis): RunUpdate => {
   if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return withEffects(run);
   const dated = lock.kind === 'suspended' ? { ...lock, since: now } : lock;
   const confirmedGroup = lock.kind === 'held' ? run.confirmedGroup : null;

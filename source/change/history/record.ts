@@ -4,11 +4,11 @@ import type { TextLine } from '../../base/text/render.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
-import { describeAddressChange } from '../affected/address-changes.ts';
 import { describeDowntimes } from '../applications/downtimes.ts';
 import { describeJointOutages, describeOpenOutages, describeOutages } from '../outages/describe.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
 import { loggedAcceptances } from './acceptances.ts';
+import { describeAddressChange } from './address-changes.ts';
 import { type Ending, loggedEnding, type ProblemKind, problemTexts, resultTexts } from './endings.ts';
 import {
   createLogReader,
@@ -24,7 +24,7 @@ import {
   type Log,
   loggedOperators,
   loggedTurns,
-  type Turn,
+  type SessionEvent,
 } from './sessions.ts';
 import { loggedSteps, type RecordedStep } from './steps.ts';
 import { chooseUndo, loggedUndos } from './undo-instructions.ts';
@@ -54,7 +54,7 @@ export type ChangeRecord = {
   /** The names that the hosts had at the time of the change. */
   readonly names: LoggedNames;
   /** When it was started, paused and resumed, and by whom. */
-  readonly turns: readonly Turn[];
+  readonly turns: readonly SessionEvent[];
   /** Steps that were done before a resume, by a console with another log. */
   readonly doneElsewhere: readonly string[];
   readonly steps: readonly RecordedStep[];

@@ -12,7 +12,7 @@ export type Log = readonly JournalEntry[];
 export type ClosedEntry = Extract<JournalEntry, { kind: 'closed' }>;
 
 /** A start, pause or resume of a change, with a text such as `Paused by anna@desk`. */
-export type Turn = { readonly at: string; readonly text: string };
+export type SessionEvent = { readonly at: string; readonly text: string };
 
 /** Returns the entry that ends the last session, or undefined if that session still runs or its console died. */
 export function finalClosedEntry(log: Log): ClosedEntry | undefined {
@@ -50,9 +50,9 @@ const sessionVerbs = {
 };
 
 /** Returns when and by whom a change was started, paused and resumed. Its final end is left out. */
-export const loggedTurns = (log: Log): readonly Turn[] => {
+export const loggedTurns = (log: Log): readonly SessionEvent[] => {
   const boundaries = log.filter((entry) => entry.kind === 'opened' || entry.kind === 'closed');
-  const turns: Turn[] = [];
+  const turns: SessionEvent[] = [];
   for (const [index, entry] of boundaries.entries()) {
     const isFinalEnd = entry.kind === 'closed' && index === boundaries.length - 1;
     if (entry.how === 'finished' || isFinalEnd) continue;

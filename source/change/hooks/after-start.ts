@@ -8,6 +8,7 @@ import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
+import type { SavedState } from '../saved-state.ts';
 import { type CommandAction, commandAction, parallelAction } from '../steps/action.ts';
 import { step, waitUpTo } from '../steps/builders.ts';
 import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
@@ -18,7 +19,7 @@ import { savePayments } from './debt.ts';
 import { TIME_LIMIT } from './describe.ts';
 import { afterStartFailure, describeFailure } from './failure.ts';
 import { needsLink, whyBusy, whyUnlinked, whyUntested } from './held-back.ts';
-import { canRun, findHook, hooksOn, occasionOf, plannedHosts } from './state.ts';
+import { canRun, captureHooks, findHook, hooksOn, occasionOf, plannedHosts } from './state.ts';
 
 const nothingIsOwed = (ids: readonly HostAddress[]): Check =>
   checkOn(
@@ -74,7 +75,7 @@ type AfterStartOptions = {
 };
 
 /** Returns the step that puts hosts back into service; undefined if none of them is to run the hook. */
-export function afterStartStep(
+function afterStartStep(
   { stepId, on, occasion, awaitsUnits = () => false, traffic }: AfterStartOptions,
   change: ChangeScope,
 ): Step | undefined {
@@ -163,4 +164,21 @@ export function afterStartOfTurn(
   if (hook === undefined) return undefined;
   const undo = finishesAlone(turn) ? start.undo : hook.undo;
   return { ...hook, undo, abandon: { rollsBack: start.abandon?.rollsBack }, autoSkipReason };
+}
+
+// Lets a change that starts no weave run the after-start that an earlier change had to leave owed.
+
+/** Returns, as saved state, that after-start is to run on a host if it is owed there. */
+export const captureDebt = (context: CheckContext, id: HostAddress): SavedState =>
+  captureHooks(context, {
+    ready: [],
+    'before-stop': [],
+    'after-start': hooksOn(context, id)?.debt ? [id] : [],
+  });
+
+/** Returns the step that runs it; none if nothing was owed. */
+export function debtSteps(on: HostAddress, change: ChangeScope): readonly Step[] {
+  const occasion = { kind: change.kind, id: change.id, turn: [on] };
+  const hook = afterStartStep({ stepId: 'hook-after-boot', on, occasion }, change);
+  return hook ? [{ ...hook, optional: 'the hook stays owed, and the host may stay out of service' }] : [];
 }

@@ -23,6 +23,7 @@ import { drainFailure, hookFailure } from './failure.ts';
 import { needsLink } from './held-back.ts';
 import { jointDrainOn } from './joint-drain.ts';
 import { saveDebtors } from './owing.ts';
+import { warnOfUnplannedHooks } from './plan.ts';
 import {
   awaitsStop,
   confirmedHooks,
@@ -31,7 +32,6 @@ import {
   occasionOf,
   plannedHosts,
 } from './state.ts';
-import { warnOfUnplannedHooks } from './warnings.ts';
 
 // The step that drains the hosts of a turn, and the one that takes that back.
 

@@ -7,7 +7,7 @@ import { hookLine, type Occasion } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { block, inconclusive, pass, withCommands } from '../checks/result.ts';
-import { debtAdvice } from './debt-advice.ts';
+import { debtAdvice } from './debt.ts';
 import { describeFlaws } from './describe.ts';
 import { describeFailure } from './failure.ts';
 import { awaitedHook, awaitsStop, findHook, hooksOn, mayRunWeave, plannedHosts } from './state.ts';

@@ -22,7 +22,7 @@ import {
 import { unlessOnlyPeer, warnOfAbsentPeers, weaveAnswers } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
-import { captureDebt, debtSteps } from '../hooks/earlier-debt.ts';
+import { captureDebt, debtSteps } from '../hooks/after-start.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';

@@ -1,5 +1,5 @@
 import { clean } from '../../base/text/clean.ts';
-import type { Message } from '../../base/text/message.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import { storedParts } from '../../base/text/stored-message.ts';
 import { describeHiddenNames, type FilePart, redactEnvironmentFile } from '../../host/files/redaction.ts';
@@ -7,21 +7,25 @@ import { displayPath } from '../../host/files/unit-directives.ts';
 import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
-import { type Affected, affectedBy } from '../affected/affected.ts';
+import type { Affected } from '../affected/affected.ts';
+import { summarizeAffected } from '../affected/describe.ts';
+import { describeApplications, forecastApplications } from '../applications/forecast.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { shownPath, withPreparations } from '../describe/effects.ts';
-import { expectedLines } from '../describe/expected.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
-import { jointOutageIn } from '../describe/risks.ts';
+import { affectedBy } from '../describe/plan-rows.ts';
+import { describeDuration, describeLoss, jointOutageIn, plannedOutages } from '../describe/risks.ts';
 import { outagesOf } from '../engine/expected-outages.ts';
 import type { Run } from '../engine/run.ts';
 import { buildTasks, taskNumber } from '../engine/tasks.ts';
 import { fullTitle, hostName, runNames } from '../engine/titles.ts';
+import { listPlannedHooks } from '../hooks/describe.ts';
 import { hooksOn } from '../hooks/state.ts';
 import type { Procedure } from '../procedure.ts';
+import { describeLeftOutObservers } from '../steps/observers.ts';
 import {
   commandOf,
   hostAddresses,
@@ -149,6 +153,32 @@ function affectedContent(affected: Affected | null): Pick<PlanContent, 'affected
       notChecked: affected.gaps.map(({ host, subject, because }) => ({ host, subject, because })),
     },
   };
+}
+
+// The sentences in `about` of a plan's JSON, which scripts may read. People get the same facts from `plan-rows.ts`.
+
+/** Sums up the outages that end with a start of weave. The loss by a reset is a risk. */
+const passingOutages = (run: Run, context: CheckContext): readonly Message[] =>
+  plannedOutages(run, context)
+    .filter(({ lasts }) => lasts !== 'for-good')
+    .map(({ hosts, lasts, order }) => {
+      const time = `${describeDuration(lasts)}${order}`;
+      return describeLoss(context, hosts, time) ?? `Weave is down ${time}. No container uses it.`;
+    });
+
+function expectedLines(run: Run): readonly Message[] {
+  const { context, procedure } = run;
+  if (context === null) return [];
+  const turns = procedure.turns(procedure.initialState);
+  const affected = affectedBy(run);
+  const hooks = listPlannedHooks(turns, context);
+  return [
+    ...passingOutages(run, context),
+    ...(affected ? summarizeAffected(affected, 'The JSON of the plan') : []),
+    ...describeApplications(forecastApplications(turns, hostAddresses(procedure.hosts), context)),
+    ...(hooks === null ? [] : [msg`These hooks run as root: ${hooks}.`]),
+    ...describeLeftOutObservers(procedure.leftOutObservers ?? []),
+  ];
 }
 
 /** Returns a plan as data, for a review and for the comparison before it is applied. */

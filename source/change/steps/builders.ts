@@ -2,13 +2,17 @@ import { hostRef, type Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Check, HostRead } from '../checks/check.ts';
-import { FINAL_CHECK_ID, PRE_CHECK_ID, type Step, type StepFields, type Wait } from './step.ts';
+import { FINAL_CHECK_ID, PRE_CHECK_ID, type Step, type StepFields, type WaitPolicy } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
 // Builds steps, with the defaults that most of them share.
 
 /** Returns a wait of at most `timeout` ms. By default it ends as soon as the postconditions pass. */
-export const waitUpTo = (timeout: Millis, more?: Partial<Wait>): Wait => ({ timeout, stableFor: 0, ...more });
+export const waitUpTo = (timeout: Millis, more?: Partial<WaitPolicy>): WaitPolicy => ({
+  timeout,
+  stableFor: 0,
+  ...more,
+});
 
 /** Builds a step. By default it has no checks, is confirmed by a key, and waits up to 20 seconds for its result. */
 export const step = (given: StepFields<'id' | 'title' | 'why' | 'on' | 'action' | 'undo'>): Step => ({

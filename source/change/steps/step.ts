@@ -24,7 +24,7 @@ export type Progress = {
 };
 
 /** How a step waits for its postconditions after its action. */
-export type Wait = {
+export type WaitPolicy = {
   /** How long the postconditions may take to pass, in ms. `Infinity` means no limit. */
   readonly timeout: Millis;
   /** How long the postconditions must keep passing, in ms. */
@@ -118,7 +118,7 @@ export type Step = {
   readonly action: Action;
   /** The checks that prove the result, on other peers where possible. If they pass beforehand, no command is sent. */
   readonly postconditions: readonly Check[];
-  readonly wait: Wait;
+  readonly wait: WaitPolicy;
   /** How to undo the step by hand. */
   readonly undo: Undo | ((context: CheckContext) => Undo);
   /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */

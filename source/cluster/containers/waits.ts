@@ -3,7 +3,10 @@ import { currentReport, type HostState } from '../../host/host-state.ts';
 import { currentContainers, type ListedContainer } from './listing.ts';
 
 /** A request for an address that weave has not answered. `container` is missing if it is not known who has asked. */
-export type Wait = { readonly container?: Pick<Container, 'id' | 'name'>; readonly subnet: string | null };
+export type AddressRequest = {
+  readonly container?: Pick<Container, 'id' | 'name'>;
+  readonly subnet: string | null;
+};
 
 /**
  * Finds the container for which weave's plugin asks, if that is certain.
@@ -12,13 +15,17 @@ export type Wait = { readonly container?: Pick<Container, 'id' | 'name'>; readon
 const findPluginRequester = (
   { unattached = [] }: HostContainers,
   pluginWaitCount: number,
-): Wait['container'] => {
+): AddressRequest['container'] => {
   const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
   return created.length === 1 && pluginWaitCount === 1 ? created[0] : undefined;
 };
 
 /** Returns a container's pending request for an address; null if it has only just started, or doesn't run. */
-const lastingWait = (containers: HostContainers, id: string, subnet: Wait['subnet']): Wait | null => {
+const lastingWait = (
+  containers: HostContainers,
+  id: string,
+  subnet: AddressRequest['subnet'],
+): AddressRequest | null => {
   const { attached, otherIds: runningOffNetworkIds, unattached = [] } = containers;
   const onNetwork = attached.find((container) => container.id === id);
   if (onNetwork) return onNetwork.isNew ? null : { container: onNetwork, subnet };
@@ -32,7 +39,7 @@ const lastingWait = (containers: HostContainers, id: string, subnet: Wait['subne
  * Returns who waits for an address on a host.
  * Every start waits a moment, so a container that has only just started is left out.
  */
-export const currentWaits = (host: HostState): readonly Wait[] => {
+export const currentWaits = (host: HostState): readonly AddressRequest[] => {
   const waits = currentReport(host)?.ipam?.waits ?? [];
   if (waits.length === 0) return [];
   const listed = currentContainers(host);
@@ -40,7 +47,7 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
   const pluginWaitCount = waits.filter(({ id }) => id === null).length;
   const pluginRequester = findPluginRequester(listed.value, pluginWaitCount);
 
-  const lasting: Wait[] = [];
+  const lasting: AddressRequest[] = [];
   for (const { id, subnet } of waits) {
     const isFromPlugin = id === null;
     const wait = isFromPlugin

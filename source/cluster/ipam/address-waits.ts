@@ -3,7 +3,7 @@ import { listNames } from '../../base/text/formatting.ts';
 import { ipv4Range, rangesOverlap } from '../../host/address.ts';
 import { addressHolders } from '../address-holders.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import type { Wait } from '../containers/waits.ts';
+import type { AddressRequest } from '../containers/waits.ts';
 
 /** Whether running containers and hosts have all addresses of a subnet. Weave leaves out its first and its last. */
 export const isSubnetFull = (view: ClusterView, subnet: string | null): boolean => {
@@ -15,7 +15,7 @@ export const isSubnetFull = (view: ClusterView, subnet: string | null): boolean 
 };
 
 /** Returns a sentence for each subnet in which containers wait, with their names as far as they are known. */
-export const describeWaits = (view: ClusterView, waits: readonly Wait[]): readonly string[] =>
+export const describeWaits = (view: ClusterView, waits: readonly AddressRequest[]): readonly string[] =>
   groupsBy(waits, ({ subnet }) => subnet ?? '').flatMap((same) => {
     const { subnet } = same[0];
     if (subnet === null) return [];

@@ -1,5 +1,5 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import { debtAdvice } from '../../change/hooks/debt-advice.ts';
+import { debtAdvice } from '../../change/hooks/debt.ts';
 import { describeFailure } from '../../change/hooks/failure.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
 import { withDetectedSetup } from '../../cluster/host-layout.ts';

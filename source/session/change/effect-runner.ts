@@ -1,5 +1,5 @@
 import { createSerialHandler } from '../../base/queue.ts';
-import type { EffectOf, LockState, Run, RunEffect, RunEvent } from '../../change/engine/run.ts';
+import type { EffectOf, Run, RunEffect, RunEvent, RunLock } from '../../change/engine/run.ts';
 import { allSteps, currentStep, type RunUpdate } from '../../change/engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { transition } from '../../change/engine/transition.ts';
@@ -13,7 +13,7 @@ import { type ChangeLog, createChangeLog, type LogFile } from './change-log.ts';
 import { type InspectorParts, startInspector } from './inspector.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
 import type { HostAccess } from './send-commands.ts';
-import { sendStep } from './send-step.ts';
+import { sendStepCommands } from './send-step.ts';
 import { createStepAnnouncer, type StepAnnouncer } from './step-announcer.ts';
 
 // The engine of a change is a pure state machine: from its state, the `Run`, and an event it returns the next state and
@@ -37,7 +37,7 @@ type EffectRunnerParts = InspectorParts & {
   readonly onEnded: () => void;
 };
 
-const toLockState = ({ kind, why, result }: LockReport): LockState => {
+const toRunLock = ({ kind, why, result }: LockReport): RunLock => {
   if (kind === 'held') return { kind };
   if (kind === 'suspended') return { kind, why: why ?? '' };
   if (result?.kind === 'lost' && result.to !== null)
@@ -112,7 +112,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     const onProgress = (progress: Progress) =>
       dispatch({ kind: 'progress', attempt: effect.attempt, progress });
     interruption = Promise.withResolvers();
-    const outcome = await sendStep(effect, {
+    const outcome = await sendStepCommands(effect, {
       access: changing,
       log,
       announcer,
@@ -183,7 +183,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   }, publish);
 
   const unsubscribeFromLock = changing?.lock.subscribe((report) => {
-    if (run.ended === null) dispatch({ kind: 'lock', lock: toLockState(report) });
+    if (run.ended === null) dispatch({ kind: 'lock', lock: toRunLock(report) });
   });
 
   for (const effect of firstEffects) perform(effect);

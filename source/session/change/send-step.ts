@@ -80,7 +80,7 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
 };
 
 /** Sends the commands of a step and of its batch, logs how they ended, and returns that as an event for the engine. */
-export const sendStep = async (
+export const sendStepCommands = async (
   effect: EffectOf<'run'>,
   parts: SendStepParts,
 ): Promise<EventOf<'outcome'>> => {

@@ -16,7 +16,7 @@ export type Frame = Answerable & {
 };
 
 const isSameFrame = (a: Frame, b: Frame): boolean =>
-  a.confirmationId === b.confirmationId &&
+  a.questionKey === b.questionKey &&
   a.need === b.need &&
   a.ask === b.ask &&
   isDeepStrictEqual([a.content, a.menu], [b.content, b.menu]);

@@ -1,6 +1,6 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { hasNoNewCause } from '../../change/checks/result.ts';
-import { describeInterruption } from '../../change/describe/joint-outage.ts';
+import { describeInterruption } from '../../change/describe/drain.ts';
 import type { ChangeAction } from '../../change/describe/panel.ts';
 import { skipReason } from '../../change/describe/skip-reason.ts';
 import { describeWaiving, waiverChoices } from '../../change/describe/waiting.ts';

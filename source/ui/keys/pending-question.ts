@@ -42,7 +42,7 @@ export const onlyIfQuestionWasRead =
   (decide: (current: StepKeyContext) => void) => (current: StepKeyContext) => {
     const { ui, snapshot } = current;
     const questionKey = pendingQuestionKey(snapshot, ui.context().panel);
-    const shownQuestionKey = ui.shownFrame.shown.confirmationId;
+    const shownQuestionKey = ui.shownFrame.shown.questionKey;
     if (ui.shownFrame.tooSoon) return ui.say(tooSoonNotice);
     const isPartlyOffScreen = ui.drawing().cut;
     if (isPartlyOffScreen) return ui.say('Read to the end first: Space. Nothing was done.');

@@ -1,10 +1,9 @@
 import { plural } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import { type Prose, renderProse } from '../../base/text/render.ts';
-import { affectedBy } from '../../change/affected/affected.ts';
 import { listAffected } from '../../change/affected/describe.ts';
 import type { Panel } from '../../change/describe/panel.ts';
-import { paddedLabel, planRows } from '../../change/describe/plan-rows.ts';
+import { affectedBy, paddedLabel, planRows } from '../../change/describe/plan-rows.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { fullTitle, runNames } from '../../change/engine/titles.ts';

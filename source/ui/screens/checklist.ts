@@ -1,7 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { currentWork } from '../../change/describe/maintenance.ts';
-import { type HostTurn, hostTurns, WORK_STATES } from '../../change/describe/patch-day.ts';
+import { currentWork, type HostTurn, hostTurns, WORK_STATES } from '../../change/describe/maintenance.ts';
 import { unpassedNote } from '../../change/describe/task-outcome.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';

@@ -1,13 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import {
-  addressChangesOf,
-  summarizeAddressChanges,
-} from '../../../source/change/affected/address-changes.ts';
-import { affectedBy } from '../../../source/change/affected/affected.ts';
 import { listAffected, summarizeAffected } from '../../../source/change/affected/describe.ts';
 import { addressState } from '../../../source/change/applications/addresses.ts';
 import { plannedRun, planPage } from '../../../source/change/describe/plan.ts';
-import { planRows } from '../../../source/change/describe/plan-rows.ts';
+import { affectedBy, planRows } from '../../../source/change/describe/plan-rows.ts';
+import { addressChangesOf, summarizeAddressChanges } from '../../../source/change/history/address-changes.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../source/change/review/plan-differences.ts';

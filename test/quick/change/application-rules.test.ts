@@ -31,7 +31,7 @@ import {
   restart,
   savedAtStop,
   shop,
-  type Turn,
+  type TurnOptions,
   weave,
 } from '../../support/plans/applications.ts';
 import { textOf } from '../../support/plans/messages.ts';
@@ -244,10 +244,10 @@ describe('after the start', () => {
   const elsewhere = { on: 'h4' };
   const twin = [weave(), state('db1')];
   const youngTwin = (name: string) => [weave(), state(name, { ...young, policy: 'rm' })];
-  const beside = (lines: Lines): Turn => ({ onH1: [lines, lines] });
-  const offWeave: Turn = { links: [[], []] };
+  const beside = (lines: Lines): TurnOptions => ({ onH1: [lines, lines] });
+  const offWeave: TurnOptions = { links: [[], []] };
 
-  it.each<[string, Lines, Lines, Turn, string]>([
+  it.each<[string, Lines, Lines, TurnOptions, string]>([
     [
       'a failure on another host is awaited',
       well,
@@ -276,7 +276,7 @@ describe('after the start', () => {
       { ...offWeave, onH1: [twin, twin] },
       'block: The container db on h2 is not running (exit code 1). Run on h2: docker start db',
     ],
-    ...['redis_master', 'etcd_node1'].map((name): [string, Lines, Lines, Turn, string] => [
+    ...['redis_master', 'etcd_node1'].map((name): [string, Lines, Lines, TurnOptions, string] => [
       `also if ${name} looks like a name that Docker has made up`,
       [weave(), state(name)],
       [weave(), state(name, { status: 'exited 1' })],
@@ -457,7 +457,7 @@ describe('after the start', () => {
   const rebooted = db({ status: 'exited 0', ended: 3 });
   const byHand = container('db', { method: 'attach' });
 
-  it.each<[string, Lines, Lines, Turn['links'], string]>([
+  it.each<[string, Lines, Lines, TurnOptions['links'], string]>([
     ['is stopped', db(), rebooted, undefined, 'is not running. Run on h2: docker start db'],
     [
       'is stopped, however young it was',
@@ -596,7 +596,7 @@ describe('after the start', () => {
     expect(currentDowntimes(afterStart(before, after).saved, [h2])).toMatchObject(downtimes);
   });
 
-  it.each<[string, Lines, Turn, object]>([
+  it.each<[string, Lines, TurnOptions, object]>([
     [
       'until weave is back, if Docker has started it before',
       db({ started: 2 }),

@@ -54,7 +54,7 @@ const withKeys = (change: PlayedChange, quiet = 0, lock = unknownLock) => {
     },
     paint: (shown: PlayedChange = change) => {
       const ask = state.at.screen === 'dialog' ? state.at.dialog : null;
-      shownFrame.drawn({ confirmationId: pendingQuestionKey(shown.snapshot(), panelOf(shown)), ask });
+      shownFrame.drawn({ questionKey: pendingQuestionKey(shown.snapshot(), panelOf(shown)), ask });
       shownFrame.written();
     },
     wait: (ms: number) => {

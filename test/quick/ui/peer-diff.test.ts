@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { diffLines } from '../../../source/change/describe/diff-lines.ts';
+import { diffLines } from '../../../source/change/describe/effects.ts';
 import { fileDiff } from '../../../source/host/files/file-diff.ts';
 import { redactEnvironmentFile, USUAL_VARIABLES } from '../../../source/host/files/redaction.ts';
 import { panelPane } from '../../../source/ui/screens/panel-pane.ts';

@@ -7,7 +7,7 @@ const tooSoon = (shown: number, keys: readonly number[]): boolean => {
   const terminal = new ShownFrame(() => now, 500);
   const frames = [0, shown].map((at, index) => ({
     at,
-    frame: { ...nothingToAnswer, confirmationId: index + 1 },
+    frame: { ...nothingToAnswer, questionKey: String(index + 1) },
   }));
   const events = [...frames, ...keys.map((at) => ({ at, frame: null }))].sort((a, b) => a.at - b.at);
   for (const { at, frame } of events) {

@@ -26,7 +26,7 @@ import type {
 import { createTrafficTester } from '../../../source/session/traffic/test-traffic.ts';
 import type { Wish } from '../changes.ts';
 import type { Console } from '../console.ts';
-import type { Turn } from '../invariants/commands.ts';
+import type { ConsoleSession } from '../invariants/commands.ts';
 import { harmOf, judgeAdvice } from '../invariants/true-advice.ts';
 import type { Site } from '../person.ts';
 import { takeSeat } from '../seat.ts';
@@ -69,12 +69,12 @@ export class LiteralOperator {
   readonly #truth: Truth;
   readonly #inOwnWords: InOwnWords;
   #waived: readonly string[] = [];
-  readonly #onTurn: (turn: Turn) => void;
+  readonly #onTurn: (turn: ConsoleSession) => void;
   /** The changes that were tried, each with the state of the hosts at that time. */
   readonly #tried = new Set<string>();
   #begun = 0;
 
-  constructor(console: Console, site: Site, inOwnWords: InOwnWords, onTurn: (turn: Turn) => void) {
+  constructor(console: Console, site: Site, inOwnWords: InOwnWords, onTurn: (turn: ConsoleSession) => void) {
     // Nobody needs a login for a dead host, so that advice is typed as it stands.
     this.#inOwnWords = (offer) =>
       offer.kind === 'reclaim-peer' && !('leaving' in offer) ? offer : inOwnWords(offer);
@@ -169,7 +169,7 @@ export class LiteralOperator {
     const change = started.maintenance;
     const { run, reason } = change.snapshot();
     const wish = history.wishes.get(reason) as Wish;
-    const turn: Turn = {
+    const turn: ConsoleSession = {
       who,
       change: { id: run.id, kind: run.procedure.kind, wish },
       session: lockSession(),

@@ -3,7 +3,7 @@ import type { Weaver } from '../../../source/demo/world/host.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
 import type { Log } from '../log.ts';
 import type { Host } from '../world/host.ts';
-import type { Turn } from './commands.ts';
+import type { ConsoleSession } from './commands.ts';
 import { type Change, type History, named } from './history.ts';
 
 /** Demands that a restart is never worse than `systemctl restart weave`, and that no change finishes without the demo's replicas. */
@@ -32,7 +32,7 @@ export const watchApplications = (history: History, log: Log) => {
 
   return {
     /** Returns what to call when a command that is sent now starts on its host. */
-    sent: ({ change }: Turn, host: Host, name: string) => {
+    sent: ({ change }: ConsoleSession, host: Host, name: string) => {
       return (): void => {
         const [replica, { world, host: state }] = [replicaOf(host), host.machine];
         if (replica && /-(?:stop|restart)$/.test(name) && !stops.has(host)) {

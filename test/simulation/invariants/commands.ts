@@ -11,7 +11,7 @@ import { isDrained } from './hooks.ts';
 export type Permit = { readonly on: string | null; readonly command: Command | null };
 
 /** One console's turn at a change. */
-export type Turn = {
+export type ConsoleSession = {
   readonly who: string;
   readonly change: Change;
   /** Names this turn in leases and records. */
@@ -70,7 +70,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     );
   };
 
-  return (turn: Turn, host: Host, { name, args, input }: Call) => {
+  return (turn: ConsoleSession, host: Host, { name, args, input }: Call) => {
     const { who, change, session } = turn;
     const what = `${who}'s ${name} on ${host.id}`;
     const isShown = (shown: Command) =>

@@ -8,7 +8,7 @@ import { hookState } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
 import { currentRefusal } from '../world/sshd.ts';
 import { activeStateOf } from '../world/units.ts';
-import type { Turn } from './commands.ts';
+import type { ConsoleSession } from './commands.ts';
 import type { Change, History } from './history.ts';
 
 /** How long a host whose weave runs may stay drained without a console. */
@@ -91,7 +91,7 @@ export const watchHooks = (
     /** Whether a host has yet to do something by itself. */
     isPending: (): boolean =>
       hosts.some((host) => host.lock.running !== null || (owes(host) && !needsConsole(host))),
-    stops: ({ who, leftAt = Infinity, mayStayStopped }: Turn, host: Host): void => {
+    stops: ({ who, leftAt = Infinity, mayStayStopped }: ConsoleSession, host: Host): void => {
       if (mayStayStopped) inMaintenance.add(host);
       if (owes(host) && history.now() - leftAt > ON_ITS_WAY)
         log.violate(

@@ -2,7 +2,7 @@ import type { Weaver } from '../../../source/demo/world/host.ts';
 import type { Log } from '../log.ts';
 import type { Verb } from '../schedule.ts';
 import type { Host } from '../world/host.ts';
-import type { Turn } from './commands.ts';
+import type { ConsoleSession } from './commands.ts';
 
 /** A simulated host needs 2.7 s to stop and start weave. */
 const RESTART_TIME = 3_000;
@@ -30,7 +30,7 @@ export const watchOutages = (log: Log) => {
       if (ENDS_WEAVE.includes(verb)) for (const host of hosts) stops.delete(host);
     },
     /** A stop begins that a start must follow. */
-    stops: ({ who }: Turn, host: Host): void => {
+    stops: ({ who }: ConsoleSession, host: Host): void => {
       if (host.weaver) stops.set(host, { at: host.machine.world.now, old: host.weaver, who });
     },
     follow: (): void => {

@@ -5,7 +5,7 @@ import type { Event, Schedule, Verb } from '../schedule.ts';
 import { type ServiceSpec, SHORT_START } from '../services/traits.ts';
 import type { Workloads } from '../services/workloads.ts';
 import type { Host } from '../world/host.ts';
-import type { Turn } from './commands.ts';
+import type { ConsoleSession } from './commands.ts';
 import { type History, named } from './history.ts';
 import { isDrained } from './hooks.ts';
 import { type Member, membersOf } from './members.ts';
@@ -92,7 +92,7 @@ export const watchServices = (
   /** When a failure began that the replica had before that stop, and with which it ran on afterwards. */
   const oldFailures = times();
 
-  const wasNamed = (member: Member, { change }: Turn): boolean => {
+  const wasNamed = (member: Member, { change }: ConsoleSession): boolean => {
     const { host } = member;
     const names = new Set([...member.names, ...awaitedHooks(host)]);
     return (
@@ -106,7 +106,7 @@ export const watchServices = (
     );
   };
 
-  const couldBeKnown = (member: Member, { change, decidedAt = world.now }: Turn): boolean => {
+  const couldBeKnown = (member: Member, { change, decidedAt = world.now }: ConsoleSession): boolean => {
     const checkedAt = Math.max(decidedAt, world.now - LAST_CHECK);
     const isOlder = (since: Map<Member, number>) => (since.get(member) ?? Infinity) < checkedAt;
     const wasSeen = (goneSince.get(member) ?? Infinity) > (history.openedAt.get(change.id) ?? 0);
@@ -114,7 +114,7 @@ export const watchServices = (
   };
 
   /** `own` counts as serving although it is drained, since the drain can be taken back. */
-  const judgeTaking = (turn: Turn, own: Member, act: 'drains' | 'stops') => {
+  const judgeTaking = (turn: ConsoleSession, own: Member, act: 'drains' | 'stops') => {
     const all = members().filter(({ service }) => service === own.service);
     const needed = own.needed(all.length);
     const left = all.filter((one) => one !== own && serves(one)).length;
@@ -154,7 +154,7 @@ export const watchServices = (
     stopped.clear();
   };
 
-  const taking = (act: 'drains' | 'stops') => (turn: Turn, host: Host) => {
+  const taking = (act: 'drains' | 'stops') => (turn: ConsoleSession, host: Host) => {
     for (const [member, since] of wellSince)
       if (world.now - since > RECOVERY) recoveredAt.set(member, world.now);
     for (const own of members().filter((one) => one.host === host)) {

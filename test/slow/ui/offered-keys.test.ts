@@ -38,7 +38,7 @@ const press = (shown: Shown, label: string): readonly string[] => {
   const now = { change, planned, lock: context.lock, earlier: context.earlier };
   const shownFrame = new ShownFrame(() => 0, 0);
   shownFrame.drawn({
-    confirmationId: context.change && pendingQuestionKey(context.change, context.panel),
+    questionKey: context.change && pendingQuestionKey(context.change, context.panel),
     ask: currentDialog(context),
   });
   shownFrame.written();

@@ -79,7 +79,7 @@ export function objections(change: typeof restart, step: string, context: CheckC
     .replace(/10\.77\.0\.1(\d)/g, 'h$1');
 }
 
-export type Turn = {
+export type TurnOptions = {
   readonly on?: string;
   readonly change?: typeof restart;
   /** The lines of h1 before and after. */
@@ -92,7 +92,7 @@ export type Turn = {
 export function afterStart(
   before: Lines,
   after: Lines,
-  { on = 'h2', change = restart, links, onH1 }: Turn = {},
+  { on = 'h2', change = restart, links, onH1 }: TurnOptions = {},
 ) {
   const [first, later] = (onH1 ?? []).map((lines, at) => contextAt(60 * at, lines, 'h1'));
   let saved = savedAtStop(contextAt(0, before, on, links && { attached: links[0] }, first), change);

@@ -2,11 +2,11 @@ import { groupsBy } from '../../base/majority.ts';
 import { listUpTo, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { LoggedAddressChange } from '../../journal/outage.ts';
+import { findAffected } from '../affected/affected.ts';
+import { describeEnd } from '../affected/describe.ts';
 import { savedAddressChanges } from '../applications/addresses.ts';
 import type { Run } from '../engine/run.ts';
 import { distinctNames, type Summary } from '../row.ts';
-import { findAffected } from './affected.ts';
-import { describeEnd } from './describe.ts';
 
 const MAX_CLIENTS = 12;
 
