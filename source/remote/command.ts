@@ -125,20 +125,9 @@ export const describeInput = ({ input, feed }: Command): readonly string[] => {
   return [];
 };
 
-/**
- * Whether two commands have the same name, script, arguments, input and feed. Other fields, such as the timeout, may
- * differ.
- */
-export const isSameCommand = (a: Command | null, b: Command | null): boolean => {
-  const comparedFields = (command: Command | null) => [
-    command?.name,
-    command?.script,
-    command?.feed,
-    command?.args,
-    command?.input?.reveal(),
-  ];
-  return JSON.stringify(comparedFields(a)) === JSON.stringify(comparedFields(b));
-};
+/** Returns all that decides what a command does on its host, in a form to compare. That includes its secrets. */
+export const commandKey = ({ name, script, feed, args, input }: Command): string =>
+  JSON.stringify([name, script, feed, args, input?.reveal()]);
 
 /** Returns how this account runs commands that need root. */
 export const sudoModeFor = (account: { readonly user: string; readonly sudo: string }): SudoMode => {

@@ -109,8 +109,14 @@ describe('the layers', () => {
       const [path, to] = [folderIn(edge.path), folderIn(edge.to)];
       return path && to && path !== to ? { path, to } : [];
     });
-    // The engine logs a question in the words of the screen.
-    expect(circlesIn(uses.filter(({ path, to }) => path !== 'engine' || to !== 'describe'))).toEqual([]);
+    expect(circlesIn(uses)).toEqual([]);
+  });
+
+  it('lets only one file read or write what a person has confirmed', () => {
+    const users = sources.filter((path) =>
+      /\.consent\b|[{,]\s+consent[,:\s]/.test(readFileSync(path, 'utf8').replace('consent: {},', '')),
+    );
+    expect(users).toEqual(['source/change/engine/consent.ts']);
   });
 
   it('keeps the pure core free of Node, ssh2, Ink and React', () => {

@@ -1,7 +1,7 @@
 import { resultKey } from '../../source/change/checks/result.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { hostsInTheWay } from '../../source/change/engine/absence.ts';
-import { stepsSkippedTogether } from '../../source/change/engine/step-groups.ts';
+import { stepsSkippedTogether } from '../../source/change/engine/run-steps.ts';
 import { optionalReason } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { textOf } from '../support/plans/messages.ts';

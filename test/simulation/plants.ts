@@ -202,9 +202,9 @@ export const plants = {
   'hasty-alarm': { file: 'source/findings/obstacles.ts', right: '!mayPass ||', wrong: 'true ||' },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
-    file: 'source/change/engine/waiting.ts',
-    right: 'needsOnlyTime ? confirmedGroup : null',
-    wrong: 'confirmedGroup',
+    file: 'source/change/engine/consent.ts',
+    right: 'needsOnlyTime(currentUnresolvedChecks(run))',
+    wrong: 'true',
   },
 } satisfies Record<string, Plant>;
 

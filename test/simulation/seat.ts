@@ -7,7 +7,7 @@ import {
 import { runChecks } from '../../source/change/checks/run-checks.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
-import { outagesOf } from '../../source/change/engine/expected-outages.ts';
+import { outagesOf } from '../../source/change/engine/risks.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
 import { allSteps, askedRun, currentStep } from '../../source/change/engine/run-update.ts';
 import { isRollingBack } from '../../source/change/saved-state.ts';
@@ -113,7 +113,8 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     // The screen offers a part of a restart by no key.
     const [group, rest] = [process.random() < 0.8 || beginsJob(step), process.random() < 0.5];
     const isLater = (one: Step) =>
-      ((group || rest) && phase.shown.has(one.id)) || (rest && step.group?.isTurn && one.group?.isTurn);
+      ((group || rest) && phase.question.steps.has(one.id)) ||
+      (rest && step.group?.isTurn && one.group?.isTurn);
     const confirmed = [step, ...steps.slice(run.at + 1).filter(isLater)];
     if (confirmed.some(({ id }) => ['reset', 'evidence'].includes(id)))
       for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);

@@ -31,8 +31,8 @@ it('shows the restore of a name that was added after the pre-check, before it ru
     const { phases, at } = change.snapshot().run;
     const phase = phases[at];
     if (phase?.phase !== 'ready') return;
-    if (phase.shown.has(`stop:${h1}`)) Object.assign(host.containers.at(-1) ?? {}, { dnsNames });
-    if (phase.shown.has(`stop:${h2}`)) for (const id of phase.shown.keys()) shown.add(id);
+    if (phase.question.steps.has(`stop:${h1}`)) Object.assign(host.containers.at(-1) ?? {}, { dnsNames });
+    if (phase.question.steps.has(`stop:${h2}`)) for (const id of phase.question.steps.keys()) shown.add(id);
   });
   const { how } = await drive(change, { expects: ['*'], confirmsGroups: true }, anna.personClock);
   expect([how, host.containers.at(-1)?.dnsNames]).toEqual(['finished', dnsNames]);

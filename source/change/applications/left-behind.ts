@@ -92,7 +92,7 @@ export function reviveStep(host: HostConfig): Step {
     optional: 'they stay as they are',
     preconditions: [lockHeldOn(id)],
     // A second `weave attach` after one by hand would give the container two addresses.
-    rechecksAfterAnswer: true,
+    rechecksAfterWait: true,
     action: commandAction(command, { isRare: true }),
     postconditions: [noneIsLeftBehind(id)],
     wait: waitUpTo(30_000),

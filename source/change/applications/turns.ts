@@ -2,6 +2,7 @@ import type { Millis } from '../../base/time.ts';
 import { isBatchJob } from '../../host/applications/dependents.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { areRead } from '../checks/evidence.ts';
 import { isWeaveStopped } from '../checks/host-lookup.ts';
 import { hostTime, whyUnlisted } from '../checks/running.ts';
 import { saveDecision } from '../decisions.ts';
@@ -207,7 +208,7 @@ export function noteWeaveIsBack(context: CheckContext, id: HostAddress): SavedSt
 
 /** While a step waits, since Docker soon forgets a health check. Only a reading from `since` on counts. */
 export function observeHost(context: CheckContext, id: HostAddress, since: Millis): SavedState {
-  if ((context.readings.get(id)?.at ?? 0) < since || isListOnHost(context.saved, id)) return {};
+  if (!areRead(context, [id], since) || isListOnHost(context.saved, id)) return {};
   const baseline = savedBaseline(context.saved, id);
   const hasOutage = baseline !== null && baseline.backAt !== null && baseline.backAt !== NEVER_STOPPED;
   return {

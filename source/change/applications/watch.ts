@@ -6,7 +6,7 @@ import { awaitsStop, findHook, runsHooks } from '../hooks/state.ts';
 import { changeState, defineState, flagField, listField, type SavedState, saveEach } from '../saved-state.ts';
 import { alsoChecking, alsoReading, alsoSaving } from '../steps/builders.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
-import { FINAL_CHECK_ID, hostAddresses, type Step, trafficOf } from '../steps/step.ts';
+import { FINAL_CHECK_ID, hostAddresses, provedHost, type Step } from '../steps/step.ts';
 import {
   type ChangeScope,
   finishesAlone,
@@ -116,7 +116,6 @@ export function replicaGuard(turn: Turn, site: Site): Safeguard | undefined {
   return {
     saveBefore: guard.accept,
     preconditions: [...waits, guard.check],
-    rechecksAfterAnswer: true,
     observe: (context, since) => saveEach(hosts, (id) => observeHost(context, id, since)),
   };
 }
@@ -133,7 +132,7 @@ export function withWaitForApplications(step: Step, site: Site, spared: readonly
     ...site,
     hostsIn: (context: CheckContext) => listed(context).filter((id) => !spared.includes(id)),
   };
-  const started = trafficOf(step)?.only;
+  const started = provedHost(step);
   const { hasSlowOnes: takesTime } = siteState.read(saved);
   // The end of a job tells whether its applications had time to return and fail unseen.
   const ranJob = hosts.filter((id) => savedBaseline(saved, id)?.stop === 'job');

@@ -8,6 +8,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { Occasion } from '../../remote/hooks.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { SavedState } from '../saved-state.ts';
+import type { Evidence } from './evidence.ts';
 import { mergeIssues, unsaidGaps, withGaps } from './merge-results.ts';
 import {
   asResult,
@@ -34,8 +35,8 @@ export type CheckContext = {
   readonly view: ClusterView;
   /** The hosts of the change, as they were read for it. */
   readonly readings: ReadonlyMap<HostAddress, StepReading>;
-  /** The last traffic test of the change, with the id of the step that it ran for, and when it began. */
-  readonly traffic?: { readonly step: string; readonly at: Millis; readonly test: TrafficTest };
+  /** The last traffic test of the change. */
+  readonly traffic?: Evidence & { readonly test: TrafficTest };
   /** What earlier steps of the change have saved. */
   readonly saved: SavedState;
   /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */

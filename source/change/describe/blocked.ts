@@ -6,7 +6,7 @@ import { type CheckRecord, resultTexts } from '../checks/result.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { titleOfChange } from '../engine/titles.ts';
-import { type Step, trafficOf } from '../steps/step.ts';
+import { provedHost, type Step } from '../steps/step.ts';
 import { detailLines } from './effects.ts';
 import { fallbackReasonLines, verbToRepeat } from './fallback.ts';
 import { networkWait } from './held-hosts.ts';
@@ -69,7 +69,7 @@ function loginWait(run: Run, blocks: readonly CheckRecord[], since: Millis): Wai
 
 function headline(run: Run, step: Step): Message {
   // A step that tests the traffic of only one peer follows the start of that peer.
-  const startedPeer = trafficOf(step)?.only;
+  const startedPeer = provedHost(step);
   if (startedPeer) return msg`Weave runs on ${hostRef(startedPeer)}, but its traffic is not proved`;
   const title = isPlan(run) ? titleOfChange(run) : step.title;
   return msg`${title}: not possible now`;

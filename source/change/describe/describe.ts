@@ -5,6 +5,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
+import { hasConsent } from '../engine/consent.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run, RunLock, StepPhase } from '../engine/run.ts';
@@ -96,7 +97,7 @@ const currentStepState = (
   const since = 'since' in phase ? phase.since : now;
   if (run.lock.kind === 'suspended') return lockWait(run, run.lock, phase, now);
   const task = currentTask(run);
-  const isGroupConfirmed = run.confirmedGroup !== null;
+  const isGroupConfirmed = hasConsent(run);
   const whileChecking = (): Wait => {
     // Steps that were confirmed together run host after host without a question. During the checks between two hosts,
     // keep showing their progress.

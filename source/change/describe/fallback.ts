@@ -1,8 +1,8 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, messageKey, msg } from '../../base/text/message.ts';
-import { stepReplacedBy } from '../engine/fallback.ts';
 import type { Run } from '../engine/run.ts';
+import { stepReplacedBy } from '../engine/run-steps.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 

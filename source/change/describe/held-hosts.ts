@@ -2,7 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { AwaitedApplication } from '../checks/result.ts';
-import { heldHosts } from '../engine/held-hosts.ts';
+import { heldHosts } from '../engine/detour.ts';
 import { waivableResults } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';

@@ -8,15 +8,14 @@ import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost, silenceTexts } from '../checks/host-lookup.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
 import { isUnreachable } from '../engine/absence.ts';
-import { heldHosts } from '../engine/held-hosts.ts';
+import { heldHosts } from '../engine/detour.ts';
 import { canEndWork, rebootStage, WORK_IS_DONE } from '../engine/maintenance.ts';
-import { currentUnresolvedChecks } from '../engine/preconditions.ts';
+import { currentUnresolvedChecks, waitingResults } from '../engine/preconditions.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
-import { waitingResults } from '../engine/waiting.ts';
 import { movesDuring } from '../history/next-steps.ts';
-import { maintenanceOf, type Step, startsWeave, stopsWeave, trafficOf } from '../steps/step.ts';
+import { maintenanceOf, provedHost, type Step, startsWeave, stopsWeave } from '../steps/step.ts';
 import {
   indentedLine,
   leaveAction,
@@ -219,7 +218,7 @@ export function hostTurns(run: Run, now: Millis): readonly HostTurn[] {
   const accepted = buildTasks(run).filter((task) => unpassedNote(run, task) !== null);
   return run.procedure.hosts.map(({ address: host }) => {
     const first = steps.findIndex((step) => step.on === host);
-    const last = steps.findLastIndex((step) => trafficOf(step)?.only === host);
+    const last = steps.findLastIndex((step) => provedHost(step) === host);
     const isCurrent = (first <= run.at && run.at <= last) || steps[run.at]?.on === host;
     const phases = run.phases.slice(first, last + 1);
     const status = (): Status => {

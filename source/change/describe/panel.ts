@@ -4,7 +4,7 @@ import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/result.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import { stepsSkippedTogether } from '../engine/step-groups.ts';
+import { stepsSkippedTogether } from '../engine/run-steps.ts';
 import {
   canRollBackUpgrade,
   hasChangedNothing,
@@ -12,7 +12,7 @@ import {
   needsNoResume,
 } from '../engine/stop-rules.ts';
 import { runNames } from '../engine/titles.ts';
-import { type Step, trafficOf } from '../steps/step.ts';
+import { provedHost, type Step } from '../steps/step.ts';
 import { skipReason } from './skip-reason.ts';
 
 // The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are
@@ -200,7 +200,7 @@ export const rollbackAction = (run: Run, step: Step): readonly PanelAction[] => 
   if (canRollBack(run))
     return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
   if (!canRollBackUpgrade(run)) return [];
-  const on = step.on ?? trafficOf(step)?.only ?? null;
+  const on = step.on ?? provedHost(step) ?? null;
   return [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')];
 };
 /**

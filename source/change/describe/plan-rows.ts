@@ -8,7 +8,7 @@ import { applicationRows, forecastApplications } from '../applications/forecast.
 import type { CheckContext } from '../checks/check.ts';
 import { describeContainers } from '../checks/network/containers.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
-import { outagesOf } from '../engine/expected-outages.ts';
+import { jointOutageIn, outagesOf } from '../engine/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
@@ -16,13 +16,7 @@ import { listPlannedHooks } from '../hooks/describe.ts';
 import { listOrCount, type Row } from '../row.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses, maintenanceOf } from '../steps/step.ts';
-import {
-  areContainersKnown,
-  containerNames,
-  describeTimeWithout,
-  jointOutageIn,
-  plannedOutages,
-} from './risks.ts';
+import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages } from './risks.ts';
 
 // What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.
 // These rows are never compared with a saved plan. A risk is the warning of a check instead.

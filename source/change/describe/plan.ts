@@ -7,7 +7,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import { isLeftOut, remainingWork } from '../engine/absence.ts';
-import { wordToType } from '../engine/confirmed-steps.ts';
+import { wordAfter } from '../engine/consent.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import { runPreconditions } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
@@ -107,7 +107,7 @@ const riskLines = (run: Run, { steps }: Task): readonly Message[] => {
     allSteps(run).findIndex(({ id }) => id === steps[0]?.id),
   );
   const typedWord = earlier.findLast(({ action }) => action.kind === 'human')?.confirmWord;
-  const word = steps.map((step) => wordToType({ typedWord }, step)).find(Boolean);
+  const word = steps.map((step) => wordAfter(typedWord, step)).find(Boolean);
   const cautions: string[] = [];
   if (isIrreversible(run, steps)) cautions.push("This can't be undone.");
   if (word) cautions.push(`You type ${word} to confirm.`);

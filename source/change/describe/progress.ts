@@ -11,15 +11,17 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { PullProgress } from '../../remote/pull-progress.ts';
+import { serves } from '../checks/evidence.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckRecord, partsOfResult } from '../checks/result.ts';
 import { hostsInTheWay } from '../engine/absence.ts';
 import { batchCandidates } from '../engine/batch.ts';
+import { waitingAnswer } from '../engine/consent.ts';
+import { isTested, unreadGroupHosts } from '../engine/evidence.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { unreadGroupHosts } from '../engine/step-readings.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
 import { currentTask, isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
 import { hostName } from '../engine/titles.ts';
@@ -66,13 +68,14 @@ const DETAILS_AFTER: Millis = 2_000;
 function checkingText(run: Run, step: Step, since: Millis): Message {
   if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
   if (run.at === 0) return 'Checking all hosts once more before the first step.';
-  if (run.answer?.step === step.id)
+  if (waitingAnswer(run)?.step === step.id)
     return 'Checking that nothing has failed since the question was shown. The step then begins.';
   if (run.prepared.length > 0)
     return 'Checking that nothing has failed during the drain. The step then goes on.';
   const retested = run.retests?.filter((retest) => retest.since === since).map(({ host }) => host) ?? [];
   if (retested.length > 0) return msg`Testing the traffic again, because ${listHosts(retested)} may be back.`;
-  if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
+  if (trafficOf(step) && !commandOf(step)?.weave)
+    return 'Testing with real packets whether containers can reach other hosts.';
   const title = currentTask(run)?.title ?? step.title;
   if (step.job && !beginsJob(step)) return msg`Checking what the host has done: ${lowerFirst(title)}`;
   return msg`Checking before the next step: ${lowerFirst(title)}`;
@@ -80,11 +83,11 @@ function checkingText(run: Run, step: Step, since: Millis): Message {
 
 /** Says which readings and which test the step has asked for at `since`, and has not got yet. */
 function pendingWork(run: Run, step: Step, since: Millis): readonly Message[] {
-  const { readings, traffic } = run.context ?? {};
+  const { readings } = run.context ?? {};
   const needed = [step, ...batchCandidates(run, step)].flatMap(hostsToRead);
-  const unread = needed.filter((id) => (readings?.get(id)?.at ?? Number.NEGATIVE_INFINITY) < since);
+  const unread = needed.filter((id) => !serves(readings?.get(id), { since }));
   const hosts = [...new Set([...unread, ...unreadGroupHosts(run, step)])];
-  const test = traffic?.step === step.id && traffic.at >= since ? undefined : trafficOf(step);
+  const test = run.context && isTested(step, run.context, since) ? undefined : trafficOf(step);
   return [
     ...(hosts.length > 0 ? [msg`Reading the files, units and containers of ${listHosts(hosts)}`] : []),
     ...(test ? [msg`Testing the traffic of ${listHosts(test.only ? [test.only] : test.hosts)}`] : []),

@@ -1,8 +1,10 @@
 import { lowerFirst } from '../../base/text/formatting.ts';
-import { hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
-import { laterTurns, wordToType } from '../engine/confirmed-steps.ts';
-import type { PhaseOf, Run } from '../engine/run.ts';
+import { waitingAnswer, wordToType } from '../engine/consent.ts';
+import { laterTurns } from '../engine/question.ts';
+import { risksOf } from '../engine/risks.ts';
+import type { Answer, PhaseOf, Run, RunEffect } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { hasChangedNothing } from '../engine/stop-rules.ts';
 import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
@@ -24,27 +26,20 @@ import {
   rollbackAction,
   skipAction,
 } from './panel.ts';
-import {
-  describeDrainOutage,
-  describeLostNewHosts,
-  describeOutage,
-  describeStoppedContainers,
-  describeUnfinishedStop,
-  isIrreversible,
-} from './risks.ts';
+import { describeOutage, describeRisks, isIrreversible } from './risks.ts';
 
 // Builds the question that the operator answers before a step runs, such as "Stop weave on h1?": the panel with its
-// effects and answers (`questionPanel`), and the log's record of what was confirmed (`buildConfirmation`).
+// effects and answers (`questionPanel`), and the log's record of what was confirmed (`confirmationIn`).
 
 /**
  * The phase in which a step waits for confirmation. Its question may also ask about later steps of the same group, such
- * as the same edit on other hosts. The keys of `shown` are the ids of all steps that it asks about.
+ * as the same edit on other hosts.
  */
 type Ready = PhaseOf<'ready'>;
 
 /** Returns the steps that one question covers. */
-const askedSteps = (run: Run, { shown }: Ready): readonly Step[] =>
-  allSteps(run).filter(({ id }) => shown.has(id));
+const askedSteps = (run: Run, { question }: Ready): readonly Step[] =>
+  allSteps(run).filter(({ id }) => question.steps.has(id));
 
 /** Returns the title of the question about these steps, of which `step` is the first. */
 const questionTitle = (run: Run, step: Step, asked: readonly Step[]): Message =>
@@ -57,19 +52,13 @@ const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message => {
   return groupLabel ?? step.label ?? lowerFirst(stepsTitle(run, asked));
 };
 
-/**
- * Builds the log's record of a confirmation: the question and the effects that were confirmed.
- * The keys of `covered` are the ids of the confirmed steps. It is null if the operator confirmed only `step`.
- */
-export const buildConfirmation = (
-  originalRun: Run,
-  step: Step,
-  phase: Ready,
-  covered: Ready['shown'] | null,
-): Confirmation => {
-  const run = withFullNames(originalRun);
+/** Builds the log's record of an answer: the question and the effects that were confirmed. */
+const buildConfirmation = (answer: Answer): Confirmation | undefined => {
+  const run = withFullNames(answer.asked);
+  const [step, phase] = [currentStep(run), run.phases[run.at]];
+  if (!step || phase?.phase !== 'ready') return undefined;
   const asked = askedSteps(run, phase);
-  const confirmed = covered ? allSteps(run).filter(({ id }) => covered.has(id)) : [step];
+  const confirmed = allSteps(run).filter(({ id }) => answer.steps.includes(id));
   // The answer "all the rest" also confirms steps on hosts that the question did not name.
   const later = confirmed.filter((confirmedStep) => !asked.includes(confirmedStep));
   const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
@@ -78,9 +67,17 @@ export const buildConfirmation = (
     shown: effectsForLog(run, confirmed),
     ...(wordToType(run, step) !== undefined && { typed: step.confirmWord }),
     // The question was about several hosts, but the operator answered it for the first one only.
-    ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
+    ...(confirmed.length < asked.length && isHostByHost(asked) && { only: step.on ?? '' }),
   };
 };
+
+/** Returns what a person has confirmed with an effect, if anything. The end of the work on a host has a key, and no question. */
+export function confirmationIn(effect: RunEffect): Confirmation | undefined {
+  if ('answer' in effect && effect.answer) return buildConfirmation(effect.answer);
+  return effect.kind === 'said'
+    ? { question: 'The work on the host is done, without a reboot', shown: [] }
+    : undefined;
+}
 
 /** Says in which order these steps on several hosts run. */
 const describeOrder = (steps: readonly Step[]): string => {
@@ -89,12 +86,7 @@ const describeOrder = (steps: readonly Step[]): string => {
   return batched.length > 2 ? 'all at once after the first' : 'one after the other';
 };
 
-function answerActions(
-  run: Run,
-  step: Step,
-  phase: Ready,
-  outage: ReturnType<typeof describeOutage>,
-): readonly PanelAction[] {
+function answerActions(run: Run, step: Step, phase: Ready, outage: Message | null): readonly PanelAction[] {
   const asked = askedSteps(run, phase);
   const hasSeveralHosts = isHostByHost(asked) && asked.every(({ on }) => on !== null);
   const actions: PanelAction[] = [];
@@ -113,7 +105,7 @@ function answerActions(
     actions.push({ ...onlyFirst, nameless: 'first' });
   }
   // In a rolling change each peer has a turn, and the operator may confirm all later turns in advance.
-  const laterHosts = formatStepHosts(run, laterTurns(run, step, phase.shown));
+  const laterHosts = formatStepHosts(run, laterTurns(run, step, phase.question));
   if (laterHosts) {
     const cost = outage ? ', cutting off each alike' : '';
     const does = `and then ${laterHosts} without asking${cost}; stop at the first fault`;
@@ -137,14 +129,12 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const needsTypedWord = step.confirmWord !== undefined;
   const asked = askedSteps(run, phase);
   const title = questionTitle(run, step, asked);
-  const outage = describeOutage(run, asked);
-  const risks = [
-    describeDrainOutage(run, asked),
-    outage,
-    describeStoppedContainers(run.context, asked),
-    describeUnfinishedStop(asked),
-    describeLostNewHosts(run),
-  ].flatMap((risk) => (risk ? indentedLine(risk, 'warning', '▲ ') : []));
+  const { context } = run;
+  const atRisk = context && risksOf(run, context, asked);
+  const outage = atRisk && describeOutage(run, context, atRisk.losses);
+  const risks = (atRisk ? describeRisks(run, context, atRisk) : []).map((risk) =>
+    indentedLine(risk, 'warning', '▲ '),
+  );
   // If a failure has started a rollback, the question begins with it, unless this step is being retried.
   const rollbackCause = run.sent.has(step.id) ? undefined : run.rollbackCause;
   const groupReason = hasGroupTitle(run, asked) ? step.group?.why : undefined;
@@ -168,13 +158,6 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   );
 };
 
-/** Returns all that the question of a run's current step says, in a form to compare. */
-export function questionText(run: Run, phase: Ready): string {
-  const step = currentStep(run);
-  const { lines = [], below = [] } = step ? questionPanel(run, step, phase) : {};
-  return [...lines, ...below].map(({ text }) => messageKey(text)).join('\n');
-}
-
 /** Builds the panel of the question that is asked ahead of its step; null if there is none. */
 export function aheadPanel(run: Run): DraftPanel | null {
   const { ahead } = run;
@@ -195,8 +178,8 @@ export function aheadPanel(run: Run): DraftPanel | null {
 }
 
 /** Ends the panel of a wait with the note that an early answer waits, too. */
-export function withWaitingAnswer({ answer }: Run, shown: DraftPanel): DraftPanel {
-  if (answer?.question === undefined) return shown;
+export function withWaitingAnswer(run: Run, shown: DraftPanel): DraftPanel {
+  if (!waitingAnswer(run)?.isEarly) return shown;
   return {
     ...shown,
     lines: [

@@ -1,31 +1,20 @@
 import { groupsBy } from '../../base/majority.ts';
 import { hostsWithVerb, listHosts, listUpTo, plural } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
-import { addedHosts } from '../../cluster/cluster-view.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { attachedContainers, describeContainers } from '../checks/network/containers.ts';
-import { containersStoppingWithWeave } from '../checks/running.ts';
-import { isUnreachable } from '../engine/absence.ts';
-import { type Outage, outagesOf, withEffect } from '../engine/expected-outages.ts';
+import { lossesOf, type Outage, type Risks } from '../engine/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildTasks } from '../engine/tasks.ts';
 import { describeJointDrain } from '../hooks/joint-drain.ts';
 import { distinctNames } from '../row.ts';
-import {
-  type JointOutage,
-  preparationOf,
-  receivingHosts,
-  type Step,
-  startsWeave,
-  stepHosts,
-  stepUndo,
-} from '../steps/step.ts';
+import { type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
 
-// Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
+// Says what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
 // the weave network for how long.
 
 /** Whether one of these steps can't be undone. */
@@ -37,13 +26,7 @@ export function plannedOutages(
   run: Run,
   context: CheckContext,
 ): readonly (Outage & { readonly order: string })[] {
-  const outages = buildTasks(run)
-    .flatMap(({ steps }) => outagesOf(run, steps))
-    .map(({ hosts, lasts }) => ({
-      lasts,
-      hosts: hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id)),
-    }))
-    .filter(({ hosts }) => hosts.length > 0);
+  const outages = buildTasks(run).flatMap(({ steps }) => lossesOf(run, context, steps));
   return groupsBy(outages, ({ lasts }) => (typeof lasts === 'number' ? 'timed' : lasts)).map((alike) => {
     // Hosts differ in speed, and the slowest stands for all.
     const { lasts } = alike.reduce((longest, one) => (one.lasts > longest.lasts ? one : longest));
@@ -104,15 +87,13 @@ export function describeLoss(
   return msg`${plural(total, 'container')} on ${listHosts(occupied)} ${verb} the weave network ${time}: ${names}.`;
 }
 
-/**
- * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
- * down already.
- */
-export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
-  const { context } = run;
-  if (context === null) return null;
-  const losses = outagesOf(run, steps).flatMap(({ lasts, hosts: all }) => {
-    const hosts = all.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id));
+/** Says whose containers are cut off, and for how long. Null if there are none. */
+export const describeOutage = (
+  run: Run,
+  context: CheckContext,
+  outages: readonly Outage[],
+): Message | null => {
+  const losses = outages.flatMap(({ lasts, hosts }) => {
     const names = listUpTo(
       containerNames(context, hosts),
       MAX_NAMED,
@@ -123,48 +104,25 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
   return losses.length === 0 ? null : joinMessages(losses);
 };
 
-/** Returns the outage that begins with the preparation of `steps` already; null if they have none. */
-export function jointOutageIn(run: Run, steps: readonly Step[]): JointOutage | null {
-  const { context } = run;
-  const outages = steps.map(
-    (step) => context && preparationOf(allSteps(run), step)?.prepares?.outage(context),
-  );
-  return outages.find(Boolean) ?? null;
-}
-
-/** Says how long nothing serves because these steps drain several hosts at once. Null if they don't. */
-export function describeDrainOutage(run: Run, steps: readonly Step[]): Message | null {
-  const drain = jointOutageIn(run, steps);
-  return drain && describeJointDrain(drain);
-}
-
-/** Says which containers a restart doesn't only cut off, but stops with their units. Null if there are none. */
-export function describeStoppedContainers(context: Run['context'], steps: readonly Step[]): Message | null {
-  if (context === null) return null;
-  const hosts = withEffect(steps, 'stops', 'restarts')
-    .filter(({ staysStopped }) => !staysStopped)
-    .flatMap((step) => receivingHosts(step, context));
-  const names = distinctNames(
-    [...new Set(hosts)].flatMap((host) =>
-      containersStoppingWithWeave(context, host).map((name) => ({ name, host })),
-    ),
-  );
+function describeStopped(names: readonly Message[]): Message | null {
   if (names.length === 0) return null;
   return names.length === 1
     ? msg`${names[0]} also stops with its unit, and stays down until the unit is started again.`
     : msg`${listUpTo(names, 3)} also stop with their units, and stay down until the units are started again.`;
 }
 
-/** Says where these steps leave weave stopped, so that its return depends on a console. Null if they do so nowhere. */
-export const describeUnfinishedStop = (steps: readonly Step[]): Message | null => {
-  const stops = withEffect(steps, 'stops').filter(({ job, staysStopped }) => !job && !staysStopped);
-  if (stops.length === 0) return null;
-  return msg`${listHosts(stops.flatMap(stepHosts))} can't finish alone: if this console is lost, weave stays stopped.`;
-};
-
-/** Says that a host which the change adds has stopped answering. The steps on other peers don't notice that. */
-export const describeLostNewHosts = ({ context }: Run): Message | null => {
-  const lost = context ? addedHosts(context.view.change).filter((id) => isUnreachable(context, id)) : [];
-  if (lost.length === 0) return null;
-  return msg`${hostsWithVerb(lost, "doesn't", "don't")} answer now. If you go on, the cluster may get a peer that is down.`;
-};
+/** Returns the warnings of a question, one for each kind of risk. */
+export const describeRisks = (
+  run: Run,
+  context: CheckContext,
+  { drain, losses, stopped, unfinished, silent }: Risks,
+): readonly Message[] =>
+  [
+    drain && describeJointDrain(drain),
+    describeOutage(run, context, losses),
+    describeStopped(distinctNames(stopped)),
+    unfinished.length > 0 &&
+      msg`${listHosts(unfinished)} can't finish alone: if this console is lost, weave stays stopped.`,
+    silent.length > 0 &&
+      msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now. If you go on, the cluster may get a peer that is down.`,
+  ].flatMap((text) => text || []);

@@ -1,6 +1,6 @@
 import { type Message, messageKey, replaceHost } from '../../base/text/message.ts';
 import type { Run } from '../engine/run.ts';
-import { stepsSkippedTogether } from '../engine/step-groups.ts';
+import { stepsSkippedTogether } from '../engine/run-steps.ts';
 import { commandOf, optionalReason, type Step } from '../steps/step.ts';
 
 /** Returns why the operator may skip this step and those that go with it, or null if it is required. */

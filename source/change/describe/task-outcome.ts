@@ -2,7 +2,7 @@ import { failedAsBefore } from '../checks/network/traffic.ts';
 import type { Run } from '../engine/run.ts';
 import type { Task } from '../engine/tasks.ts';
 import { remainingProblems } from '../history/entries.ts';
-import { FINAL_CHECK_ID, trafficOf } from '../steps/step.ts';
+import { FINAL_CHECK_ID, provedHost } from '../steps/step.ts';
 
 /** Returns the note for a task that only checks, and is over without having passed. Null for any other task. */
 export function unpassedNote(run: Run, { steps: [step], phase }: Task): string | null {
@@ -12,6 +12,6 @@ export function unpassedNote(run: Run, { steps: [step], phase }: Task): string |
   const wasDecided =
     run.waivedAt?.includes(step.id) || decisions.some((key) => key.startsWith(`${step.id}/`));
   if (wasDecided) return 'accepted';
-  const tested = trafficOf(step)?.only;
+  const tested = provedHost(step);
   return tested && failedAsBefore(run.saved, tested) ? 'still fails' : null;
 }

@@ -4,7 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { acceptedAbsentPeers } from '../checks/host-lookup.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
-import { heldHosts } from '../engine/held-hosts.ts';
+import { heldHosts } from '../engine/detour.ts';
 import type { Run } from '../engine/run.ts';
 import { type Demand, type FindObstacles, type Obstacle, obstacleLines, silenceOf } from './obstacles.ts';
 import {

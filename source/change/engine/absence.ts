@@ -5,7 +5,7 @@ import { acceptedAbsentPeers, isSeen, lookUpHost, withoutLeftOutHosts } from '..
 import { hostsMissedBy } from '../checks/result.ts';
 import { requiredHosts } from '../procedure.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
-import { commandOf, type Expected, isAlreadyDone, type Step, stepHosts, trafficOf } from '../steps/step.ts';
+import { commandOf, type Expected, isAlreadyDone, provedHost, type Step, stepHosts } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps, currentStep } from './run-update.ts';
 
@@ -36,7 +36,7 @@ const wasLeftOut = (context: Pick<CheckContext, 'saved'>, id: HostAddress): bool
 
 /** Returns the hosts that a step changes, or whose traffic alone it tests. */
 const ownHosts = (step: Step): readonly HostAddress[] => {
-  const tested = trafficOf(step)?.only;
+  const tested = provedHost(step);
   return tested === undefined ? stepHosts(step) : [tested];
 };
 
@@ -118,7 +118,7 @@ export function withoutHosts(run: Run, hosts: readonly HostAddress[]): Run {
       leftOutHosts: leftOut.length > 0 ? leftOut : undefined,
     }),
   };
-  return { ...run, saved, confirmedGroup: null, context: context && { ...context, saved } };
+  return { ...run, saved, context: context && { ...context, saved } };
 }
 
 /** Whether the other hosts show the result of the current step, so that it doesn't matter who is absent. */

@@ -1,25 +1,19 @@
 import type { Millis } from '../../base/time.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { allPass, partsOfResult } from '../checks/result.ts';
+import { partsOfResult } from '../checks/result.ts';
 import type { SavedState } from '../saved-state.ts';
 import { isAlreadyDone, type Step } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
-import { readyPhase } from './confirmed-steps.ts';
+import { isAnnounced, isConfirmed, isGoingWell, waitingAnswer } from './consent.ts';
+import { maxReadingAge } from './evidence.ts';
 import { contextForPreview } from './open-run.ts';
 import { runPreconditions, unresolvedChecks } from './preconditions.ts';
+import { readyPhase } from './question.ts';
 import type { Run } from './run.ts';
 import { currentStep, withPhase, withSavedState } from './run-update.ts';
-import { maxReadingAge } from './step-readings.ts';
 
 // While the pre-check runs, or a result that holds is watched, the next question is shown already. That changes nothing
 // in the order of steps and checks: an early answer only waits for its step, and lapses at the first objection.
-
-/** Whether the run is only reading or watching, and has found nothing wrong. */
-function isGoingWell({ phases, at, lock, pausing, ended }: Run): boolean {
-  const phase = phases[at];
-  if (lock.kind !== 'held' || pausing || ended) return false;
-  return phase?.phase === 'checking' ? !phase.leaving : phase?.phase === 'verifying' && allPass(phase.checks);
-}
 
 function withMoreState(run: Run, context: CheckContext, more: SavedState | undefined) {
   const saved = { ...run.saved, ...more };
@@ -38,14 +32,15 @@ function atNextQuestion(run: Run): Run | undefined {
   if (!step || !context) return undefined;
   const isPassedOver = step.prepares || step.autoSkipReason?.(run.saved) || isLeftOut(step, context);
   if (isPassedOver || isAlreadyDone(step, context)) return after(run, step, context, true);
-  const open = unresolvedChecks(run, step, runPreconditions(step, context));
+  const checks = runPreconditions(step, context);
+  const open = unresolvedChecks(run, step, checks);
   if (open.some(({ level }) => level !== 'unknown')) return undefined;
   const willWait = open.flatMap(partsOfResult).some(({ awaited }) => awaited);
   if (step.action.kind === 'check-only') return willWait ? undefined : after(run, step, context, false);
-  const isDecided = run.confirmedGroup?.has(step.id) || step.confirmedEarlier?.(context);
+  const isDecided = isConfirmed(run, step) || isAnnounced(run, step, context);
   if (isDecided || run.skipping.has(step.id) || run.sent.has(step.id)) return undefined;
   const asking = withMoreState(run, context, step.observe?.(context, context.now));
-  const ready = readyPhase(asking, step, asking.context, context.now, []);
+  const ready = readyPhase(asking, step, asking.context, context.now, checks);
   return ready.command === null ? undefined : withPhase(asking, ready);
 }
 
@@ -60,11 +55,9 @@ function forecast(run: Run): Run | undefined {
     : undefined;
 }
 
-/** Shows the next question if it can be foreseen, and withdraws it and any answer once the run is not just waiting for them. */
+/** Shows the next question if it can be foreseen, and withdraws it once the run is not just waiting for it. */
 export function withQuestionAhead(run: Run, now: Millis): Run {
-  if (!isGoingWell(run))
-    return run.ahead || run.answer ? { ...run, ahead: undefined, answer: undefined } : run;
-  if (run.answer) return run;
+  if (!isGoingWell(run) || waitingAnswer(run)) return run.ahead ? { ...run, ahead: undefined } : run;
   const found = run.ahead ?? forecast(run);
   const isCurrent = found?.context && found.at >= run.at && now - found.context.now <= maxReadingAge;
   const ahead = isCurrent ? found : undefined;

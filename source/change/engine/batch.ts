@@ -1,5 +1,6 @@
 import { changeState, type SavedState } from '../saved-state.ts';
 import { commandOf, type Step } from '../steps/step.ts';
+import { isConfirmed } from './consent.ts';
 import type { Run } from './run.ts';
 
 // An edit that restarts nothing goes to one peer first. Once it is verified there, the other peers get it at once,
@@ -20,14 +21,14 @@ const hasWorkedOnOnePeer = ({ procedure, saved, phases }: Run, batch: string): b
  * the same edit right after it, and that a person has confirmed.
  */
 export const batchCandidates = (run: Run, step: Step): readonly Step[] => {
-  const { procedure, saved, confirmedGroup, sent } = run;
+  const { procedure, saved, sent } = run;
   const batch = batchNameOf(step);
-  if (batch === undefined || !confirmedGroup?.has(step.id) || !hasWorkedOnOnePeer(run, batch)) return [];
+  if (batch === undefined || !isConfirmed(run, step) || !hasWorkedOnOnePeer(run, batch)) return [];
   const candidates: Step[] = [];
   for (const [index, later] of procedure.steps(saved).entries()) {
     if (index <= run.at) continue;
     if (batchNameOf(later) !== batch || sent.has(later.id) || run.phases[index]?.phase !== 'waiting') break;
-    if (confirmedGroup.has(later.id)) candidates.push(later);
+    if (isConfirmed(run, later)) candidates.push(later);
   }
   return candidates;
 };

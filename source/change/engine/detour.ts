@@ -1,14 +1,14 @@
 import type { Millis } from '../../base/time.ts';
 import { succeeded } from '../../remote/command.ts';
-import type { Failure, HostOutcome } from '../steps/action.ts';
+import type { Failure, HeldHost, HostOutcome } from '../steps/action.ts';
 import { commandOf, type Step } from '../steps/step.ts';
+import { inspectAgain, readHostsEffect } from './evidence.ts';
 import { didNotRun, mergeOutcomes } from './parallel-outcome.ts';
 import { currentPreparation } from './preparation.ts';
 import type { Detour, Leaving, Run, RunEvent, StepPhase } from './run.ts';
-import { endAfter, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { markStepFailed } from './run-steps.ts';
+import { allSteps, endAfter, type RunUpdate, withEffects, withPhase } from './run-update.ts';
 import { sendStep } from './send.ts';
-import { markStepFailed } from './step-problems.ts';
-import { readHostsEffect } from './step-readings.ts';
 import { applyOutcome } from './verify.ts';
 
 // In a detour, the run stays at its step while another one runs: its preparation, the step that takes that back, or a
@@ -23,7 +23,7 @@ function takeBack(
   const step = currentPreparation(run)?.prepares?.takeBack;
   if (step === undefined || run.lock.kind !== 'held') return null;
   const commands = hosts.map(({ on, takeBack: command }) => ({ on, command }));
-  return sendStep({ ...run, confirmedGroup: null, pausing: false }, step, commands, now, { purpose });
+  return sendStep({ ...run, pausing: false }, step, commands, now, { purpose });
 }
 
 const leave = (run: Run, event: Leaving['event'], now: Millis): RunUpdate | null =>
@@ -52,7 +52,7 @@ const unprepared = (run: Run, outcomes: readonly HostOutcome[]): Run => ({
 });
 
 const continueIn = (run: Run, step: Step, phase: StepPhase): RunUpdate =>
-  withEffects(withPhase(run, phase), readHostsEffect(step));
+  withEffects(withPhase(run, phase), inspectAgain(withPhase(run, phase), step));
 
 function fail(run: Run, step: Step, failure: Failure, now: Millis): RunUpdate {
   const [failed, effects] = markStepFailed(run, step, now, failure);
@@ -126,4 +126,38 @@ export function applyDetourOutcome(
       return run.pausing && run.lock.kind !== 'lost' ? endAfter(update, now, 'paused') : update;
     }
   }
+}
+
+// A host without a link keeps the step of its start from ending, and so the run from coming to the step that puts it
+// back into service. A person can therefore bring that step forward at any step that waits.
+
+const WAITING_PHASES: readonly StepPhase['phase'][] = [
+  'blocked',
+  'ready',
+  'verifying',
+  'failed',
+  'uncertain',
+];
+
+type Held = HeldHost & { readonly step: Step };
+
+/** Returns the hosts that stay out of service because they can't serve yet. */
+export function heldHosts(run: Run): readonly Held[] {
+  const { context, saved, lock, phases, at } = run;
+  if (!context || lock.kind !== 'held' || !WAITING_PHASES.includes(phases[at]?.phase ?? 'waiting')) return [];
+  const all = allSteps(run)
+    .slice(at)
+    .flatMap(
+      (step) =>
+        commandOf(step)
+          ?.held?.({ ...context, saved })
+          .map((host) => ({ ...host, step })) ?? [],
+    );
+  return all.filter(({ on }, index) => all.findIndex((other) => other.on === on) === index);
+}
+
+/** Sends these hosts their later step now. The current one then goes on where it was. */
+export function bringForward(run: Run, held: readonly Held[], now: Millis): RunUpdate | null {
+  const [[first], phase] = [held, run.phases[run.at]];
+  return first && phase ? sendStep(run, first.step, held, now, { purpose: { kind: 'early', phase } }) : null;
 }

@@ -1,75 +1,61 @@
-import type { Secret } from '../../base/text/secret.ts';
+import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import { isSameCommand } from '../../remote/command.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { Outcome } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { type CheckRecord, needsNoAnswer, resultKey } from '../checks/result.ts';
-import { questionText } from '../describe/question.ts';
-import { restOfJob } from '../steps/job.ts';
-import { isAlreadyDone, runPostconditions, type Step, stepCommands } from '../steps/step.ts';
+import { acceptedAbsentPeers } from '../checks/host-lookup.ts';
+import { hasPassedTest } from '../checks/network/traffic.ts';
+import {
+  isAlreadyDone,
+  receivingHosts,
+  runPostconditions,
+  type Step,
+  stepCommands,
+  trafficOf,
+} from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import { batchCandidates } from './batch.ts';
-import { isSameShown, readyPhase } from './confirmed-steps.ts';
-import { outcomeFromJob } from './job.ts';
-import { followReboot } from './maintenance.ts';
-import { isAccepted, runPreconditions, unresolvedChecks } from './preconditions.ts';
-import { hasPreparationLapsed } from './preparation.ts';
-import { retestReturnedHosts } from './retest.ts';
-import type { Answer, BatchCommand, PhaseOf, Run } from './run.ts';
-import { markStepVerified } from './run-steps.ts';
-import { allSteps, askedRun, type RunUpdate, withEffects, withPhase } from './run-update.ts';
-import { leaveOutStep, skipStep } from './skip-step.ts';
-import { executeStep, startVerifyingJobStep } from './start-step.ts';
 import {
-  areHostsReadSince,
+  acceptAnswer,
+  continuingQuestion,
+  isAnnounced,
+  isCovered,
+  waitingAnswer,
+  withConsentUsed,
+} from './consent.ts';
+import {
+  gatherEvidence,
+  hasEvidence,
   hostsToRenew,
   maxContextAge,
   maxReadingAge,
   readHostsEffect,
   readIntervals,
-  renewReadingsEffects,
+  renewEvidence,
   unreadGroupHosts,
-} from './step-readings.ts';
-import { confirmationWhileBlocked, waitingResults } from './waiting.ts';
+} from './evidence.ts';
+import { followReboot } from './maintenance.ts';
+import { overriddenChecks, runPreconditions, unresolvedChecks, waitingResults } from './preconditions.ts';
+import { hasPreparationLapsed, startPreparation } from './preparation.ts';
+import { readyPhase } from './question.ts';
+import type { BatchCommand, PhaseOf, Retest, Run } from './run.ts';
+import { leaveOutStep, markStepVerified, skipStep } from './run-steps.ts';
+import { type RunUpdate, verifyingSince, withEffects, withPhase } from './run-update.ts';
+import { outcomeFromJob, type Sending, sendStep } from './send.ts';
 
 // Decides whether the current step of a change may start: see `evaluateStep`, at the end.
 
 type NotBegun = PhaseOf<'checking' | 'blocked' | 'ready'>;
-
-const resultsKey = (results: readonly CheckRecord[]): string =>
-  JSON.stringify(results.map((result) => [result.check, result.level, resultKey(result)]));
-
-/**
- * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects.
- * `shown` is what the operator would see now. That must also hold for the rest of a job, which goes out with the step.
- */
-const isCoveredByGroup = (
-  run: Run,
-  step: Step,
-  checks: readonly CheckRecord[],
-  shown: ReadonlyMap<string, Secret>,
-): boolean => {
-  const isAsConfirmed = [step, ...restOfJob(allSteps(run), step)].every(({ id }) => {
-    const now = shown.get(id);
-    return now !== undefined && run.confirmedGroup?.get(id)?.same(now) === true;
-  });
-  if (!isAsConfirmed || step.action.kind !== 'command') return false;
-  // An override has had its question before the preparation. Another question would repeat that, without end.
-  if (run.prepared.some((one) => one.step === step.id))
-    return unresolvedChecks(run, step, checks).length === 0;
-  return checks.every(
-    (result) => needsNoAnswer(result) || (result.level === 'warn' && isAccepted(run, step, result)),
-  );
-};
 
 /** How long a step waits for the hosts of its batch, in ms. Those that answer later get their turn afterwards. */
 const batchReadTimeout: Millis = 8_000;
 
 /** Whether all that is needed to evaluate the step, its group and its batch has been read since `since`. */
 const isReadyToEvaluate = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
-  if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0) return false;
+  if (!hasEvidence(step, context, since) || unreadGroupHosts(run, step).length > 0) return false;
   if (context.now - since > batchReadTimeout) return true;
-  return batchCandidates(run, step).every((later) => areHostsReadSince(later, context, since));
+  return batchCandidates(run, step).every((later) => hasEvidence(later, context, since));
 };
 
 /**
@@ -80,85 +66,57 @@ const chooseBatch = (
   run: Run,
   step: Step,
   context: CheckContext,
-  { since, shown }: PhaseOf<'ready'>,
+  { since, question }: PhaseOf<'ready'>,
 ): readonly BatchCommand[] => {
   const batch: BatchCommand[] = [];
   for (const later of batchCandidates(run, step)) {
     const [hostCommand] = stepCommands(later, context);
     if (hostCommand === undefined) break;
     const lacksOurLock = context.unlocked?.has(hostCommand.on);
-    if (lacksOurLock || !areHostsReadSince(later, context, since)) break;
+    if (lacksOurLock || !hasEvidence(later, context, since)) break;
     if (run.skipping.has(later.id) || later.autoSkipReason?.(run.saved)) break;
-    if (!isCoveredByGroup(run, later, runPreconditions(later, context), shown)) break;
+    const checks = runPreconditions(later, context);
+    const objections = [...unresolvedChecks(run, later, checks), ...overriddenChecks(run, later, checks)];
+    if (objections.length > 0 || !isCovered(run, later, question)) break;
     batch.push({ step: later.id, ...hostCommand });
   }
   return batch;
 };
 
-/** Whether the question that was asked ahead of the current step is this one. */
-const wasAskedAhead = (run: Run, earlier: PhaseOf<'ready'>, ready: PhaseOf<'ready'>): boolean =>
-  isSameShown(earlier.shown, ready.shown) &&
-  questionText(askedRun(run), earlier) === questionText(run, ready);
-
 /** A step that waits for applications reads its hosts more often, and tests the traffic less often. */
-function renewalsBeforeStart(step: Step, context: CheckContext, phase: NotBegun) {
-  const isWaiting = phase.phase === 'blocked' && waitingResults(phase.checks).length > 0;
-  const needed = phase.phase === 'blocked' ? undefined : hostsToRenew(step, context, phase.since);
-  if (!isWaiting)
-    return renewReadingsEffects(step, context, phase.since, readIntervals[phase.phase], { needed });
-  return renewReadingsEffects(step, context, phase.since, readIntervals.verifying, {
-    maxTestAge: readIntervals.ready,
-  });
+function renewalsBeforeStart(step: Step, context: CheckContext, { since, ...phase }: NotBegun) {
+  if (phase.phase === 'blocked' && waitingResults(phase.checks).length > 0)
+    return renewEvidence(step, context, since, readIntervals.verifying, { maxTestAge: readIntervals.ready });
+  const needed = phase.phase === 'blocked' ? undefined : hostsToRenew(step, context, since);
+  return renewEvidence(step, context, since, readIntervals[phase.phase], { needed });
 }
 
-/** Returns the answer that a person has given to this very question a short while ago. */
-function standingAnswer(run: Run, step: Step, ready: PhaseOf<'ready'>, now: Millis): Answer | undefined {
-  const { answer, context } = run;
-  if (answer?.step !== step.id || !context || now - answer.at > maxReadingAge * waitFactor(context.view))
-    return undefined;
-  const isSameText = answer.question === undefined || answer.question === questionText(run, ready);
-  return isSameText && isSameShown(answer.shown, ready.shown) ? answer : undefined;
-}
-
-/** Starts a step whose checks pass, if an answer or an earlier confirmation covers it. Otherwise it asks. */
-const startOrAsk = (
+/** Starts a step whose checks pass, if a person has confirmed it. Null if it has to ask. */
+export function startIfConfirmed(
   run: Run,
   step: Step,
   context: CheckContext,
-  phase: NotBegun,
-  checks: readonly CheckRecord[],
+  ready: PhaseOf<'ready'>,
   now: Millis,
-): RunUpdate => {
-  const readEffects = renewalsBeforeStart(step, context, phase);
-  const next = readyPhase(run, step, context, phase.since, checks);
-  // A question keeps its id while it stays the same, so that it can be answered by whoever is reading or typing.
-  const isUnchanged =
-    phase.phase === 'ready' &&
-    resultsKey(phase.checks) === resultsKey(checks) &&
-    isSameCommand(phase.command, next.command) &&
-    isSameShown(phase.shown, next.shown);
-  if (isUnchanged) return [run, readEffects];
-  const early = run.ahead?.phases[run.at];
-  const { confirmationId } = early?.phase === 'ready' && wasAskedAhead(run, early, next) ? early : next;
-  const ready = { ...next, confirmationId };
-  const readyRun = withPhase({ ...run, lastNumber: Math.max(run.lastNumber, confirmationId) }, ready);
-  const isFresh = now - context.now <= maxContextAge;
-  const answer = isFresh ? standingAnswer(run, step, ready, now) : undefined;
-  if (answer && step.rechecksAfterAnswer && phase.since < answer.at)
-    return withEffects(withPhase(run, { phase: 'checking', since: now }), readHostsEffect(step));
-  if (answer)
-    return executeStep({ ...readyRun, confirmedGroup: answer.confirmedGroup }, step, now, ready, answer);
-  const isConfirmed =
-    isCoveredByGroup(run, step, checks, ready.shown) ||
-    (!run.sent.has(step.id) && step.confirmedEarlier?.(context));
-  if (!isFresh || !isConfirmed || hasPreparationLapsed(run))
-    return [{ ...readyRun, confirmedGroup: null }, readEffects];
-  return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
-};
+): RunUpdate | null {
+  if (now - context.now > maxContextAge) return null;
+  const answered = acceptAnswer(run, step, ready.question, maxReadingAge * waitFactor(context.view), now);
+  const wasConfirmed = isCovered(run, step, ready.question) || isAnnounced(run, step, context);
+  if (!answered && (!wasConfirmed || hasPreparationLapsed(run))) return null;
+  const hasWaited = run.phases[run.at]?.phase !== 'checking' || ready.since < (waitingAnswer(run)?.at ?? 0);
+  if (step.rechecksAfterWait && hasWaited)
+    return withEffects(withPhase(run, { phase: 'checking', since: now }), {
+      ...gatherEvidence(step),
+      isAnew: true,
+    });
+  return answered
+    ? executeStep(answered.run, step, now, ready, answered)
+    : executeStep(run, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
+}
 
 /**
  * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or
- * ready, or it starts at once if the confirmation of its group covers it.
+ * ready, or it starts at once if a confirmation covers it.
  */
 export const evaluateStep = (
   run: Run,
@@ -172,11 +130,7 @@ export const evaluateStep = (
   if (!isReadyToEvaluate(run, step, context, since)) return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
   const unresolved = unresolvedChecks(run, step, checks);
-  const confirmedGroup = confirmationWhileBlocked(run, unresolved);
-  const blocked: RunUpdate = [
-    withPhase({ ...run, confirmedGroup }, { phase: 'blocked', since, checks }),
-    readEffects,
-  ];
+  const blocked: RunUpdate = [withPhase(run, { phase: 'blocked', since, checks }), readEffects];
   if (run.lock.kind === 'suspended' || run.lock.kind === 'lost') return blocked;
 
   // Pass over a step that need not run, whatever its preconditions say.
@@ -201,5 +155,94 @@ export const evaluateStep = (
     return (
       retestReturnedHosts(run, step, context, now) ?? markStepVerified(run, step, context, false, checks)
     );
-  return startOrAsk(run, step, context, phase, checks, now);
+  const ready = continuingQuestion(run, readyPhase(run, step, context, since, checks));
+  const lastNumber = Math.max(run.lastNumber, ready.confirmationId);
+  return (
+    startIfConfirmed(run, step, context, ready, now) ?? [
+      withPhase({ ...run, lastNumber }, ready),
+      readEffects,
+    ]
+  );
 };
+
+/**
+ * Starts the current step: sends its preparation or else the command that was shown, or begins to verify manual work.
+ * `answer` is missing if an earlier one covers the step. The steps of `batch` start with it.
+ */
+const executeStep = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { command, alongside = [] }: PhaseOf<'ready'>,
+  { answer, batch }: Pick<Sending, 'answer' | 'batch'>,
+): RunUpdate => {
+  const { action } = step;
+  if (action.kind === 'human')
+    return withEffects(
+      withPhase({ ...run, doneByHand: new Map(run.doneByHand).set(step.id, now) }, verifyingSince(now)),
+      { kind: 'said', step: step.id, words: render(action.when), answer },
+      readHostsEffect(step),
+    );
+  const [on] = receivingHosts(step, run.context);
+  const commands = command === null || on === undefined ? [] : [{ on, command }, ...alongside];
+  return (
+    startPreparation(run, step, now, answer) ??
+    sendStep(
+      withConsentUsed(run, [step.id, ...(batch ?? []).map((later) => later.step)]),
+      step,
+      commands,
+      now,
+      { answer, batch },
+    ) ??
+    withEffects(run)
+  );
+};
+
+/** Begins to verify a step whose command a job has run. Readings that are still fresh serve for that. */
+function startVerifyingJobStep(
+  run: Run,
+  step: Step,
+  outcome: Outcome,
+  readSince: Millis,
+  now: Millis,
+): RunUpdate {
+  const isFresh = now - readSince <= maxContextAge;
+  const since = isFresh ? readSince : now;
+  const verifying = withPhase(
+    { ...run, sent: new Set(run.sent).add(step.id) },
+    verifyingSince(since, outcome, since),
+  );
+  return withEffects(verifying, isFresh ? { kind: 'evaluate' } : readHostsEffect(step));
+}
+
+// A host that was away may return at any moment of the final check. The check is then repeated before the change ends,
+// so that its last traffic test covers that host.
+
+/** How often the test is repeated for one host and cause. Two pauses outlast the backoff of a failed SSH connection. */
+const MAX_RETESTS = 2;
+
+/** Returns why the last test is not yet the last word on a host; null if it is. */
+function causeOfRetest(context: CheckContext, id: HostAddress): Retest['cause'] | null {
+  const { traffic, view, saved } = context;
+  if (!traffic) return null;
+  if (traffic.test.hosts.some((host) => host.id === id))
+    return acceptedAbsentPeers(context).includes(id) && !hasPassedTest(traffic.test, id, saved)
+      ? 'failed'
+      : null;
+  return view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0) ? 'only-linked' : null;
+}
+
+/** Begins a final check anew that would otherwise pass, if a host needs another test. Returns null if none does. */
+function retestReturnedHosts(run: Run, step: Step, context: CheckContext, now: Millis): RunUpdate | null {
+  const traffic = trafficOf(step);
+  if (!traffic?.isFinal) return null;
+  const { retests = [] } = run;
+  const due = traffic.hosts.flatMap((host): readonly Retest[] => {
+    const cause = causeOfRetest(context, host);
+    const earlier = retests.filter((one) => one.host === host && one.cause === cause);
+    return cause !== null && earlier.length < MAX_RETESTS ? [{ host, cause, since: now }] : [];
+  });
+  if (due.length === 0) return null;
+  // Both causes need time, so the test is left to the periodic renewal of the step's evidence.
+  return withEffects(withPhase({ ...run, retests: [...retests, ...due] }, { phase: 'checking', since: now }));
+}

@@ -4,10 +4,10 @@ import type { CheckContext } from '../checks/check.ts';
 import { isRebooted } from '../checks/service/service.ts';
 import { maintenanceOf, type Step } from '../steps/step.ts';
 import { isUnreachable } from './absence.ts';
+import { readHostsEffect } from './evidence.ts';
 import type { Run } from './run.ts';
 import { markStepVerified } from './run-steps.ts';
-import { journalEffect, type RunUpdate, verifyingSince, withEffects, withPhase } from './run-update.ts';
-import { readHostsEffect } from './step-readings.ts';
+import { type RunUpdate, verifyingSince, withEffects, withPhase } from './run-update.ts';
 
 // The two ends of the work on a host: a reboot, which needs no key, and a person's word. Neither sends a command.
 
@@ -21,10 +21,7 @@ export function rebootStage(context: CheckContext, id: HostAddress): 'away' | 'b
 export function followReboot(run: Run, step: Step, context: CheckContext): RunUpdate | null {
   const work = maintenanceOf(step);
   if (!work || rebootStage(context, work.host) === null) return null;
-  return withEffects(
-    withPhase({ ...run, confirmedGroup: null }, verifyingSince(context.now)),
-    readHostsEffect(step),
-  );
+  return withEffects(withPhase(run, verifyingSince(context.now)), readHostsEffect(step));
 }
 
 /** Whether a person may say now that the work on a host is done without a reboot. */
@@ -40,8 +37,6 @@ export const WORK_IS_DONE = 'my work is done';
 /** Logs that the work on a host is done, and goes on to the start of its weave. */
 export function onWorkDone(run: Run, step: Step, now: Millis): RunUpdate {
   if (!run.context || !canEndWork(run, step)) return withEffects(run);
-  const confirmed = { question: 'The work on the host is done, without a reboot', shown: [] };
-  const said = journalEffect({ kind: 'said', step: step.id, words: WORK_IS_DONE, confirmed });
   const [next, effects] = markStepVerified(run, step, { ...run.context, now }, false, []);
-  return withEffects(next, said, ...effects);
+  return withEffects(next, { kind: 'said', step: step.id, words: WORK_IS_DONE }, ...effects);
 }

@@ -6,14 +6,12 @@ import type { CheckContext } from '../checks/check.ts';
 import { UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { acceptedText } from '../checks/result.ts';
 import type { Procedure } from '../procedure.ts';
-import type { SavedState } from '../saved-state.ts';
-import { changeState, withoutFields } from '../saved-state.ts';
+import { changeState, type SavedState, withoutFields } from '../saved-state.ts';
 import { commandOf, ROLLBACK_CHECK_ID, type Step } from '../steps/step.ts';
 import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
-import { enterStep } from './run-steps.ts';
+import { enterStep, markStepUncertain } from './run-steps.ts';
 import { decisionEffect, pastPreparations, type RunUpdate, withEffects } from './run-update.ts';
-import { markStepUncertain } from './step-problems.ts';
 
 // Creates a run: as a plan, as a new change, or from the lock record of an interrupted one.
 
@@ -32,7 +30,7 @@ const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): R
   sent: new Set(),
   prepared: [],
   doneByHand: new Map(),
-  confirmedGroup: null,
+  consent: {},
   skipping: new Map(),
   pausing: false,
   context: null,

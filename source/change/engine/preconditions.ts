@@ -3,6 +3,7 @@ import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
 import type { Command } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
 import {
+  type AwaitedApplication,
   block,
   type CheckRecord,
   hasNoNewCause,
@@ -12,10 +13,10 @@ import {
   resultKey,
 } from '../checks/result.ts';
 import { runChecks } from '../checks/run-checks.ts';
+import type { SavedState } from '../saved-state.ts';
 import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps, currentStep } from './run-update.ts';
-import { waitingResults } from './waiting.ts';
 
 // Finds what still holds a step back, after what the operator has accepted or overridden.
 
@@ -56,7 +57,7 @@ const warningKey = (warning: CheckRecord) => warning.key ?? resultKey(warning);
  * Whether the operator has accepted this warning, in this step or in the pre-check, or else each of its `causes` in any
  * step. A mandatory check guards what can't be undone, so without `causes` it warns again at its own step.
  */
-export const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
+const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const { check, about: fileContent, mandatory } = warning;
   // A warning about a file's content is accepted once for all hosts that get this content.
   if (fileContent !== undefined) return run.accepted.some((content) => content.same(fileContent));
@@ -101,6 +102,19 @@ export const unresolvedChecks = (
     return true;
   });
 
+/** Returns the results that let the step go on only because a person has overridden them. */
+export function overriddenChecks(
+  run: Run,
+  step: Step,
+  checks: readonly CheckRecord[],
+): readonly CheckRecord[] {
+  const isSettled = (result: CheckRecord) =>
+    needsNoAnswer(result) || (result.level === 'warn' && isAccepted(run, step, result));
+  return checks.filter(
+    (result) => !isSettled(result) && !result.mandatory && isOverridden(run, step, result),
+  );
+}
+
 /** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
 export const currentUnresolvedChecks = (run: Run): readonly CheckRecord[] => {
   const step = currentStep(run);
@@ -116,4 +130,39 @@ export function waivableResults(run: Run): ReturnType<typeof waitingResults> {
     ...block(msg`${upperFirst(awaited.name)} on ${hostRef(awaited.host)} has failed.`),
     awaited,
   }));
+}
+
+// A step that only applications block is waiting: it goes on by itself, and a confirmation of later turns stays valid.
+
+/** Returns the results of these checks that are about an application; none if anything else blocks, too. */
+export function waitingResults(checks: readonly CheckRecord[]) {
+  const parts = checks.filter(isBlocking).flatMap(partsOfResult);
+  const waiting = parts.flatMap(({ awaited, ...result }) => (awaited ? { ...result, awaited } : []));
+  return waiting.length === parts.length ? waiting : [];
+}
+
+/** Whether these unresolved checks will pass by themselves, unless an application fails. */
+export function needsOnlyTime(unresolved: readonly CheckRecord[]): boolean {
+  const waiting = waitingResults(unresolved);
+  return (
+    waiting.length > 0 && unresolved.every(isBlocking) && !waiting.some(({ awaited }) => awaited.hasFailed)
+  );
+}
+
+export const isSameApplication = (a: AwaitedApplication, b: AwaitedApplication): boolean =>
+  a.host === b.host && a.name === b.name;
+
+/** Steps are cached by the saved state, so it is the same run if nothing is new. */
+function withSaved(run: Run, more: SavedState): Run {
+  const isNew = Object.entries(more).some(([key, lines]) => run.saved[key]?.join('\n') !== lines.join('\n'));
+  return isNew ? { ...run, saved: { ...run.saved, ...more } } : run;
+}
+
+/** Returns the run with what its procedure and its current step observe. */
+export function withObservations(before: Run, context: CheckContext): Run {
+  const current = { ...context, saved: before.saved };
+  const run = withSaved(before, before.procedure.observe?.(current) ?? {});
+  const phase = run.phases[run.at];
+  if (phase?.phase !== 'checking' && phase?.phase !== 'blocked' && phase?.phase !== 'ready') return run;
+  return withSaved(run, currentStep(run)?.observe?.({ ...context, saved: run.saved }, phase.since) ?? {});
 }

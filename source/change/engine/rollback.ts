@@ -1,6 +1,14 @@
 import type { Millis } from '../../base/time.ts';
 import { changeState, isRollingBack } from '../saved-state.ts';
-import { commandOf, ROLLBACK_CHECK_ID, type Step, startsWeave, stepHosts, trafficOf } from '../steps/step.ts';
+import {
+  commandOf,
+  provedHost,
+  ROLLBACK_CHECK_ID,
+  type Step,
+  startsWeave,
+  stepHosts,
+} from '../steps/step.ts';
+import { withoutConsent } from './consent.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects } from './run-update.ts';
@@ -37,7 +45,7 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
     .flatMap(stepHosts);
   const unproved = allSteps(run)
     .slice(run.at)
-    .flatMap((later) => restarted.find((id) => id === trafficOf(later)?.only) ?? []);
+    .flatMap((later) => restarted.find((id) => id === provedHost(later)) ?? []);
   const saved = {
     ...run.saved,
     ...changeState.write({
@@ -56,16 +64,14 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
   const [next, effects] = enterStep(
     // A step that both lists have, such as the trial of a pull, is no retry on the way back.
     {
-      ...run,
+      ...withoutConsent(run),
       saved,
       at,
       phases,
       sent: new Set(),
       skipping: new Map(),
-      confirmedGroup: null,
       pausing: false,
       ahead: undefined,
-      answer: undefined,
     },
     now,
   );

@@ -1,13 +1,16 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { CheckRecord } from '../checks/result.ts';
-import { commandOf, type Step, trafficOf } from '../steps/step.ts';
-import { outcomeFromJob } from './job.ts';
-import { recordEffect } from './record-state.ts';
-import type { Run, RunJournalEntry, StepPhase } from './run.ts';
-import { withSettledOutages } from './run-outages.ts';
+import { changeState, type SavedState } from '../saved-state.ts';
+import { commandOf, optionalReason, type Step, trafficOf } from '../steps/step.ts';
+import { isLeftOut, remainingWork } from './absence.ts';
+import { captureBatch } from './batch.ts';
+import { canReuseReadings, hostsToBegin, readHostsEffect } from './evidence.ts';
+import { withSettledOutages } from './outages.ts';
+import type { PhaseOf, Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 import {
   allSteps,
   currentStep,
@@ -20,8 +23,7 @@ import {
   withPhase,
   withSavedState,
 } from './run-update.ts';
-import { canReuseReadings, hostsToBegin } from './shared-readings.ts';
-import { readHostsEffect } from './step-readings.ts';
+import { outcomeFromJob } from './send.ts';
 
 // Moves a run from its current step, `run.at`, to the next.
 
@@ -32,21 +34,16 @@ import { readHostsEffect } from './step-readings.ts';
 export const enterStep = (run: Run, now: Millis): RunUpdate => {
   const step = currentStep(run);
   if (step === undefined) return endRun(run, now, 'finished');
-  // Keep a group's confirmation while any of its steps is ahead. `evaluateStep` drops it if a step blocks or asks.
-  const hasConfirmedStepsLeft = allSteps(run).some(
-    ({ id }, index) => index >= run.at && run.confirmedGroup?.has(id),
-  );
-  const confirmedGroup = hasConfirmedStepsLeft ? run.confirmedGroup : null;
   // The first traffic test runs while the pre-check reads the hosts.
   const isLockedPreCheck = run.at === 0 && run.lock.kind === 'held' && step.action.kind === 'check-only';
   const testsFor = allSteps(run)
     .slice(run.at, isLockedPreCheck ? 2 : run.at + 1)
     .findLast(trafficOf);
-  return withEffects(
-    { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
-    recordEffect(run, step),
-    { kind: 'inspect', hosts: hostsToBegin(run, step), ...(testsFor && { testsFor }) },
-  );
+  return withEffects(withPhase(run, { phase: 'checking', since: now }), recordEffect(run, step), {
+    kind: 'inspect',
+    hosts: hostsToBegin(run, step),
+    ...(testsFor && { testsFor }),
+  });
 };
 
 /** Begins to check a step with what was read and tested at `since` or later. */
@@ -98,7 +95,7 @@ const continueRun = (run: Run, context: CheckContext, previousPhase: StepPhase |
  * Ends the current step in `finalPhase`, saves its state and logs `entry`. Then enters the next step, or pauses if
  * that was requested.
  */
-export const completeStep = (
+const completeStep = (
   run: Run,
   step: Step,
   context: CheckContext,
@@ -141,3 +138,157 @@ export const markStepVerified = (
   };
   return completeStep(run, step, context, { phase: 'done', already, took }, entry);
 };
+
+/** Returns the log entry of a step that is not carried out, with what its host still needs. */
+const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
+  const work = isLeftOut(step, context) ? remainingWork(step) : null;
+  return {
+    kind: 'skipped',
+    step: step.id,
+    check: '',
+    reason: render(reason),
+    parts: entryParts({ reason, remaining: work }),
+    ...(work && { remaining: render(work, { clusterOptions: context.view.naming }) }),
+  } as const;
+};
+
+/**
+ * Marks the current step as skipped, logs the reason, and moves on.
+ * `hasFailed`: its command failed, and a later step does the work in another way.
+ */
+export const skipStep = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  reason: Message,
+  hasFailed = false,
+): RunUpdate => {
+  const entry = { ...skipEntry(step, context, reason), ...(hasFailed && { fellBack: true }) };
+  return completeStep(run, step, context, { phase: 'skipped', ...(hasFailed && { failure: reason }) }, entry);
+};
+
+/** Passes over the step of a peer that was accepted as absent, and logs that. */
+export const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
+  const away = step.on === null ? "its host doesn't answer" : msg`${hostRef(step.on)} doesn't answer`;
+  const reason = run.sent.has(step.id) ? msg`${away}, and the result of its command is not known` : away;
+  const entry = { ...skipEntry(step, context, reason), leftOut: true };
+  return completeStep(run, step, context, { phase: 'skipped', isLeftOut: true }, entry);
+};
+
+/**
+ * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional,
+ * otherwise only `step`.
+ */
+export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
+  // A peer that is not stopped needs no preparation, no reboot and no start.
+  const isStopToCome = (one?: Step) =>
+    one?.on === step.on && commandOf(one)?.weave === 'stops' && !run.sent.has(one.id);
+  if (isStopToCome(step) || isStopToCome(allSteps(run)[pastPreparations(allSteps(run), run.at + 1)]))
+    return allSteps(run)
+      .slice(run.at)
+      .filter(({ on }) => on === step.on);
+  const phase = run.phases[run.at];
+  const offered = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.question.steps.has(id));
+  if (offered.length === 0) return [step];
+  const areAllOptional = offered.every((member) => optionalReason(member, run.context) !== null);
+  return areAllOptional ? offered : [step];
+};
+
+// A step has "failed" if its result is known to be missing, and is "uncertain" if its command may have run unseen.
+
+/** Why a step failed or is uncertain, with its last check results. */
+type StepProblem = { readonly why: Message; readonly checks?: readonly CheckRecord[] };
+
+/** Puts the current step into a failed or uncertain phase. A requested pause is dropped. */
+const withProblemPhase = (run: Run, phase: StepPhase): Run => withPhase({ ...run, pausing: false }, phase);
+
+/** Marks the current step as failed, and logs why. `changed` says whether its host may have been changed. */
+export const markStepFailed = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { why, checks = [], ...failure }: StepProblem & Pick<PhaseOf<'failed'>, 'changed' | 'waivable'>,
+): RunUpdate => {
+  const because = checks.filter(({ level }) => level !== 'pass').map((result) => result.because);
+  return withEffects(
+    withProblemPhase(run, { phase: 'failed', since: now, why, checks, ...failure }),
+    journalEffect({
+      kind: 'not-verified',
+      step: step.id,
+      why: render(why),
+      because: because.map((text) => render(text)),
+      parts: entryParts({ why, because }),
+    }),
+  );
+};
+
+/** Marks the current step as uncertain: its command may have run. Its hosts are read until the result is seen. */
+export const markStepUncertain = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { why, checks = [] }: StepProblem,
+): RunUpdate =>
+  withEffects(
+    withProblemPhase(run, { phase: 'uncertain', since: now, why, checks }),
+    journalEffect({ kind: 'uncertain', step: step.id, why: render(why), parts: entryParts({ why }) }),
+    readHostsEffect(step),
+  );
+
+// A fallback does the work of an earlier step in another way, as a copy of images does that of their pull.
+
+/** Returns the step whose work `step` takes over, if it is a fallback. */
+export const stepReplacedBy = (run: Run, step: Step): Step | undefined =>
+  allSteps(run).find((earlier) => commandOf(earlier)?.fallback?.step === step.id);
+
+/**
+ * Goes back from a fallback to the step that it replaces, which asks again; null if `step` is no fallback. The steps in
+ * between are checked again, and those whose result holds run no command.
+ */
+export function returnFromFallback(run: Run, step: Step, now: Millis): RunUpdate | null {
+  const replaced = stepReplacedBy(run, step);
+  if (replaced === undefined) return null;
+  const at = allSteps(run).indexOf(replaced);
+  const phases = run.phases.map((phase, index): StepPhase => (index < at ? phase : { phase: 'waiting' }));
+  return enterStep({ ...run, at, phases }, now);
+}
+
+// Builds what the lock record keeps of a run, so that another console can resume it if this one dies.
+
+/**
+ * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were
+ * skipped, so that whoever resumes sees the same steps.
+ */
+export const stateToRecord = (run: Run): SavedState => {
+  const { procedure, phases, saved } = run;
+  const alreadySaved = changeState.read(saved);
+  const idsWhere = (
+    matches: (phase: StepPhase | undefined) => boolean,
+    previousIds: readonly string[] | undefined,
+  ) => {
+    const ids = procedure
+      .steps(saved)
+      .filter((_, index) => matches(phases[index]))
+      .map(({ id }) => id);
+    // An empty list is saved only to overwrite the ids of a change that a resume has sent back to its first step.
+    return ids.length === 0 && previousIds === undefined ? undefined : ids;
+  };
+  return {
+    ...saved,
+    ...captureBatch(run),
+    ...changeState.write({
+      unchangedSteps: idsWhere(
+        (phase) => phase?.phase === 'done' && phase.already,
+        alreadySaved.unchangedSteps,
+      ),
+      skippedSteps: idsWhere((phase) => phase?.phase === 'skipped', alreadySaved.skippedSteps),
+    }),
+  };
+};
+
+/** Returns the effect that writes the step and the saved state into the cluster's lock, so that anybody can resume. */
+export const recordEffect = (run: Run, step: Step): RunEffect => ({
+  kind: 'record',
+  step: step.id,
+  saved: stateToRecord(run),
+});

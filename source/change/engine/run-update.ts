@@ -81,3 +81,9 @@ export const withSavedState = (run: Run, saved: Run['saved']): Run => ({
   saved,
   phases: run.procedure.steps(saved).map((_, at) => run.phases[at] ?? { phase: 'waiting' }),
 });
+
+/** Returns the steps that can be confirmed together with this one: the later ones of its group that were never sent. */
+export const restOfGroup = (run: Run, { group }: Step): readonly Step[] =>
+  allSteps(run)
+    .slice(run.at + 1)
+    .filter((later) => group !== undefined && later.group?.id === group.id && !run.sent.has(later.id));

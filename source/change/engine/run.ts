@@ -2,7 +2,7 @@ import type { Message } from '../../base/text/message.ts';
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
+import type { JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { AwaitedApplication, CheckRecord } from '../checks/result.ts';
@@ -22,15 +22,34 @@ type CheckedPhase<Name> = {
   readonly checks: readonly CheckRecord[];
 };
 
-/** A confirmation that takes effect if the checks pass, and new readings leave the question as it was. */
-export type Answer = {
-  readonly step: string;
-  readonly at: Millis;
-  readonly shown: ReadonlyMap<string, Secret>;
-  /** The whole text of the question, if that was asked ahead. */
-  readonly question?: string;
-  readonly confirmedGroup: Run['confirmedGroup'];
-  readonly confirmed: Confirmation;
+/** One thing that a person accepts with a step. Without a `name`, it stands for all containers of its host. */
+export type Risk = readonly [kind: string, subject: string, name?: string];
+
+/** What a person is asked to confirm, as data. `describe/` puts it into words. */
+export type Question = {
+  /** The fingerprint of each step by its id. It is a secret, since a changed password must make a difference. */
+  readonly steps: ReadonlyMap<string, Secret>;
+  readonly risks: readonly Risk[];
+};
+
+/** A person's yes, for the log: the run as it was on the screen, and the ids of the confirmed steps. */
+export type Answer = { readonly asked: Run; readonly steps: readonly string[] };
+
+/** What a person has confirmed. Only `consent.ts` looks inside. */
+export type Consent = {
+  /** The steps that may start without a further question, and the risks that were accepted with them. */
+  readonly given?: Question;
+  /** An answer that becomes `given` once its `step` has passed its checks. */
+  readonly pending?: Question & {
+    readonly step: string;
+    readonly at: Millis;
+    readonly isEarly: boolean;
+    readonly answer: Answer;
+  };
+  /** The steps that have used up a confirmation, even if their command then ran nowhere. */
+  readonly used?: readonly string[];
+  /** The word that the operator has typed for a manual step. */
+  readonly typedWord?: string;
 };
 
 /** A person's decision against a step, which waits until its preparation is taken back on these hosts. */
@@ -74,14 +93,13 @@ export type StepPhase =
   | CheckedPhase<'blocked'>
   /** The step waits for the operator's confirmation. */
   | (CheckedPhase<'ready'> & {
-      /** The number that a confirmation must carry. It changes whenever what is shown changes. */
+      /** The number that a confirmation must carry. It changes whenever the question has something new. */
       readonly confirmationId: number;
       /** The command that was shown, and will be sent. Null if nothing is sent. */
       readonly command: Command<'changes'> | null;
       /** If the step runs on several hosts at once: the commands for all hosts but the first. */
       readonly alongside?: readonly HostCommand[];
-      /** What a person sees of this step and of the rest of its group, with secrets, by step id. */
-      readonly shown: ReadonlyMap<string, Secret>;
+      readonly question: Question;
     })
   | {
       readonly phase: 'running';
@@ -151,10 +169,10 @@ type Prepared = {
 export type Retest = {
   readonly host: HostAddress;
   /**
-   * `missed`: it answers, and was not in the test. `only-linked`: so far only the other peers see it.
+   * `only-linked`: so far only the other peers see it.
    * `failed`: it was absent and has not passed, perhaps because its links are still coming up.
    */
-  readonly cause: 'missed' | 'only-linked' | 'failed';
+  readonly cause: 'only-linked' | 'failed';
   readonly since: Millis;
 };
 
@@ -185,18 +203,11 @@ export type Run = {
   readonly jointOutages?: readonly DatedOutage[];
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
-  /**
-   * What was shown when several steps were confirmed at once, by step id. It covers only steps that still show
-   * exactly that.
-   */
-  readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
+  readonly consent: Consent;
   /** The run as it is expected to be at its next question, while that is shown already. See `ask-ahead.ts`. */
   readonly ahead?: Run;
-  readonly answer?: Answer;
   /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
-  /** The word that the operator has typed for a manual step, in this session. */
-  readonly typedWord?: string;
   /** The steps at which the operator went on without an application, in this session. */
   readonly waivedAt?: readonly string[];
   /** Why the final check was repeated, in this session. See `retest.ts`. */
@@ -282,6 +293,8 @@ export type RunEffect =
       readonly since?: Millis;
       /** Set for a mere refresh: a reading or test that is already in progress is not repeated. */
       readonly renews?: true;
+      /** Set if no earlier test may stand in for it. */
+      readonly isAnew?: true;
     }
   /**
    * Evaluate the current step: at once, since what it needs may be known already, or with a new poll `after` this
@@ -307,8 +320,11 @@ export type RunEffect =
       readonly interruptLine?: string;
       /** Set if a host that can't get its command must keep no other waiting. */
       readonly isEachAlone?: true;
-      readonly confirmed?: Confirmation;
+      /** Set if the command is the first that this answer allows. */
+      readonly answer?: Answer;
     }
+  /** Log a person's statement about manual work. Without an `answer`, no question was asked. */
+  | { readonly kind: 'said'; readonly step: string; readonly words: string; readonly answer?: Answer }
   /** Interrupt the command that runs. Its outcome follows as usual. */
   | { readonly kind: 'interrupt' }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }
@@ -327,5 +343,5 @@ type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : neve
  * other effects or the session.
  */
 export type RunJournalEntry = Unstamped<
-  Exclude<JournalEntry, { kind: 'opened' | 'arrived' | 'intent' | 'outcome' | 'closed' }>
+  Exclude<JournalEntry, { kind: 'opened' | 'arrived' | 'intent' | 'outcome' | 'said' | 'closed' }>
 >;

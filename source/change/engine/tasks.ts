@@ -6,8 +6,8 @@ import type { StepPosition } from '../../lock/record.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { commandOf, completesStart, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
+import { withLatestState } from './outages.ts';
 import type { Run, StepPhase } from './run.ts';
-import { withLatestState } from './run-outages.ts';
 import { allSteps } from './run-update.ts';
 
 // Turns the steps of a run into the numbered tasks that the operator sees, without those that have nothing to do.

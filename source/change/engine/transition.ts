@@ -5,31 +5,38 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type HostAddress, overrideWord } from '../../host/inventory.ts';
 import { PUT_BACK } from '../../journal/entry.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { areRead } from '../checks/evidence.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { type AwaitedResult, acceptedText, needsNoAnswer } from '../checks/result.ts';
 import { waiveAwaited } from '../decisions.ts';
-import { buildConfirmation, questionText } from '../describe/question.ts';
-import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withQuestionAhead } from './ask-ahead.ts';
-import { withLaterTurns, wordToType } from './confirmed-steps.ts';
-import { applyDetourOutcome, withTakeBackFirst } from './detour.ts';
-import { evaluateStep } from './evaluate-step.ts';
-import { returnFromFallback } from './fallback.ts';
-import { bringForward, heldHosts } from './held-hosts.ts';
-import { interruptSlowHosts, onHostEnded, withJointOutageEnded } from './joint-outage.ts';
+import { withAnswer, withLapsedConsent, withoutConsent } from './consent.ts';
+import { applyDetourOutcome, bringForward, heldHosts, withTakeBackFirst } from './detour.ts';
+import { evaluateStep, startIfConfirmed } from './evaluate-step.ts';
+import { inspectAgain, maxReadingAge, renewEvidence, watchEffects } from './evidence.ts';
 import { onWorkDone } from './maintenance.ts';
-import { withObservedMisses } from './missed-restart.ts';
-import { stepCheckKey, waivableResults } from './preconditions.ts';
-import { withStalePreparations } from './preparation.ts';
-import { recordEffect } from './record-state.ts';
+import { withObservedMisses } from './outages.ts';
+import { isSameApplication, stepCheckKey, waivableResults, withObservations } from './preconditions.ts';
+import {
+  interruptSlowHosts,
+  onHostEnded,
+  withJointOutageEnded,
+  withStalePreparations,
+} from './preparation.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, Run, RunEffect, RunEvent, RunLock } from './run.ts';
-import { enterStep } from './run-steps.ts';
+import {
+  enterStep,
+  leaveOutStep,
+  recordEffect,
+  returnFromFallback,
+  skipStep,
+  stepsSkippedTogether,
+} from './run-steps.ts';
 import {
   allSteps,
-  askedRun,
   currentStep,
   decisionEffect,
   endAfter,
@@ -40,20 +47,8 @@ import {
   withEffects,
   withPhase,
 } from './run-update.ts';
-import { leaveOutStep, skipStep } from './skip-step.ts';
-import { executeStep } from './start-step.ts';
-import { stepsSkippedTogether } from './step-groups.ts';
-import {
-  areHostsReadSince,
-  maxContextAge,
-  maxReadingAge,
-  readHostsEffect,
-  renewReadingsEffects,
-} from './step-readings.ts';
 import { canGiveUp } from './stop-rules.ts';
 import { applyOwnOutcome, recheckUncertain, verifyStep } from './verify.ts';
-import { isSameApplication, withObservations } from './waiting.ts';
-import { watchEffects } from './watched-hosts.ts';
 
 // The state machine of a run. `transition`, at the end, hands each event to its handler, with the current step.
 
@@ -84,7 +79,7 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
   const phase = run.phases[run.at];
   if (phase?.phase === 'checking' && phase.leaving) {
     const { since, leaving } = phase;
-    if (!areHostsReadSince(step, context, since, leaving.hosts)) return withEffects(run);
+    if (!areRead(context, leaving.hosts, since)) return withEffects(run);
     return transition(withPhase(run, { phase: 'checking', since }), leaving.event, now);
   }
   const passedOver = passOverIfAbsent(run, step, context, now);
@@ -99,54 +94,24 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
     case 'uncertain':
       return recheckUncertain(run, step, context, phase);
     case 'running':
-      return [run, watchEffects(run, step, context, phase.since)];
+      return [run, watchEffects(run, context, phase.since)];
     default:
       return withEffects(run);
   }
 };
 
-/**
- * Takes a confirmation that matches what is shown. Its step starts if the lock is held and the readings are fresh. The
- * answer to a question that was asked ahead waits for its step.
- */
-const onConfirmed = (run: Run, event: EventOf<'confirmed'>, now: Millis): RunUpdate => {
-  const asked = askedRun(run);
-  const [step, phase, { context }] = [currentStep(asked), asked.phases[asked.at], asked];
-  if (!step || phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId)
-    return withEffects(run);
-  const word = wordToType(run, step);
-  if (run.lock.kind !== 'held' || context === null || (word !== undefined && event.typed !== word))
-    return withEffects(run);
-  // One confirmation can cover more steps: the step's whole group (`event.group`), or also the steps of all later
-  // peers in a rolling change (`event.rest`).
-  const shown = event.rest ? withLaterTurns(asked, step, phase.shown, context) : phase.shown;
-  // A job can't be confirmed in part.
-  const isWhole = event.group || event.rest || restOfJob(allSteps(asked), step).length > 0;
-  const confirmedGroup = isWhole ? shown : null;
-  const confirmed = buildConfirmation(asked, step, phase, confirmedGroup);
-  const answer = { step: step.id, at: now, shown: phase.shown, confirmedGroup, confirmed };
-  if (run.ahead)
-    return withEffects({
-      ...run,
-      ahead: undefined,
-      answer: { ...answer, question: questionText(asked, phase) },
-    });
-  if (now - context.now > maxContextAge) return withEffects(run);
-  // If any reading is too old, ignore the confirmation and read again. `waitFactor` allows more time for slow hosts.
-  const renewals = renewReadingsEffects(
+/** Takes an answer. One that was asked ahead waits for its step, and any other starts it if the evidence is fresh. */
+const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Millis): RunUpdate => {
+  const [answered, phase, { context }] = [withAnswer(run, event, now), run.phases[run.at], run];
+  if (!answered || !context || phase?.phase !== 'ready') return withEffects(answered ?? run);
+  // If any evidence is too old, ignore the answer and renew that. `waitFactor` allows more time for slow hosts.
+  const renewals = renewEvidence(
     step,
     { ...context, now },
     phase.since,
     maxReadingAge * waitFactor(context.view),
   );
-  if (renewals.length > 0) return [run, renewals];
-  if (step.rechecksAfterAnswer)
-    return withEffects(
-      withPhase({ ...run, answer }, { phase: 'checking', since: now }),
-      readHostsEffect(step),
-    );
-  const typedWord = step.action.kind === 'human' ? word : run.typedWord;
-  return executeStep({ ...run, confirmedGroup, typedWord }, step, now, phase, { confirmed });
+  return (renewals.length === 0 && startIfConfirmed(answered, step, context, phase, now)) || [run, renewals];
 };
 
 /** Handles the end of the running command, and ends the run if the lock is lost. Outcomes of other attempts are ignored. */
@@ -203,14 +168,14 @@ const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => 
   const isVerifyingCommand = phase === 'verifying' && step.action.kind !== 'human';
   if (phase === 'running' || isVerifyingCommand) return withEffects(run);
   const skipping = new Map(stepsSkippedTogether(run, step).map(({ id }) => [id, reason]));
-  return skipStep({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
+  return skipStep({ ...withoutConsent(run), skipping }, step, { ...run.context, now }, reason);
 };
 
 /** Records the decision to go on without some hosts, and judges the current step without them. */
 const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], now: Millis): RunUpdate => {
   const inTheWay = hostsInTheWay(before);
   if (hosts.length === 0 || !hosts.every((id) => inTheWay.includes(id))) return withEffects(before);
-  const decided = withoutHosts(before, hosts);
+  const decided = withoutHosts(withoutConsent(before), hosts);
   const phase = before.phases[before.at];
   // The wait for the result begins anew, since it may have failed only for lack of these hosts.
   const waitsAgain = phase?.phase === 'verifying' || (phase?.phase === 'failed' && phase.changed === 'maybe');
@@ -222,7 +187,7 @@ const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], n
   const [after, effects] =
     run.context === null ? withEffects(run) : onContext(run, rebuilt, run.context, now);
   const isStillAtStep = after.ended === null && after.at === run.at;
-  const renewal = isStillAtStep ? [recordEffect(after, rebuilt), readHostsEffect(rebuilt)] : [];
+  const renewal = isStillAtStep ? [recordEffect(after, rebuilt), inspectAgain(after, rebuilt)] : [];
   return withEffects(after, entry, ...effects, ...renewal);
 };
 
@@ -236,7 +201,7 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
   if (results.length === 0 || before.lock.kind !== 'held') return withEffects(before);
   const waived = results.map(({ awaited }) => awaited);
   const saved = { ...before.saved, ...waiveAwaited(before.saved, waived) };
-  const run = { ...before, saved, confirmedGroup: null, waivedAt: [...(before.waivedAt ?? []), step.id] };
+  const run = { ...withoutConsent(before), saved, waivedAt: [...(before.waivedAt ?? []), step.id] };
   const them = results.length === 1 ? 'it' : 'them';
   const decision = held.length > 0 ? `put ${them} back anyway` : `go on without ${them}`;
   const reason = msg`${joinMessages(results.map(({ because }) => because))} A person decided to ${decision}.`;
@@ -256,16 +221,15 @@ const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
   if (phase === 'running') return withEffects(run);
   const wayBack = phase === 'blocked' && run.lock.kind === 'held' ? returnFromFallback(run, step, now) : null;
   if (wayBack) return wayBack;
-  if (phase !== 'failed' && phase !== 'uncertain') return withEffects(run, readHostsEffect(step));
-  return run.lock.kind === 'held' ? enterStep({ ...run, confirmedGroup: null }, now) : withEffects(run);
+  if (phase !== 'failed' && phase !== 'uncertain') return withEffects(run, inspectAgain(run, step));
+  return run.lock.kind === 'held' ? enterStep(run, now) : withEffects(run);
 };
 
 /** Applies a new state of the lock. A lost lock ends the run. */
 const onLock = (run: Run, step: Step, lock: RunLock, now: Millis): RunUpdate => {
   if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return withEffects(run);
   const dated = lock.kind === 'suspended' ? { ...lock, since: now } : lock;
-  const confirmedGroup = lock.kind === 'held' ? run.confirmedGroup : null;
-  const withNewLock = { ...run, lock: dated, confirmedGroup };
+  const withNewLock = { ...run, lock: dated };
   const entry = journalEffect({ kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' });
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
@@ -283,7 +247,7 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
       return onContext(dated, currentStep(dated) ?? step, event.context, now);
     }
     case 'confirmed':
-      return onConfirmed(run, event, now);
+      return onConfirmed(run, step, event, now);
     case 'outcome':
       return onOutcome(run, step, event, now);
     case 'host-ended':
@@ -302,7 +266,7 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
       return onRetry(run, step, now);
     case 'pause':
       return run.phases[run.at]?.phase === 'running'
-        ? interruptSlowHosts({ ...run, confirmedGroup: null, pausing: true }, step, now)
+        ? interruptSlowHosts({ ...run, pausing: true }, step, now)
         : endRun(run, now, 'paused');
     case 'go-on-without':
       return onGoOnWithout(run, step, event.hosts, now);
@@ -329,5 +293,5 @@ const applyEvent = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
 export function transition(before: Run, event: RunEvent, now: Millis): RunUpdate {
   const run = withStalePreparations(before, now);
   const [after, effects] = withTakeBackFirst(run, event, applyEvent(run, event, now), now);
-  return [withQuestionAhead(after, now), effects];
+  return [withQuestionAhead(withLapsedConsent(after), now), effects];
 }

@@ -8,22 +8,34 @@ import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { areRead } from '../checks/evidence.ts';
 import { allPass } from '../checks/result.ts';
-import { hostsToVerify } from '../steps/reads.ts';
+import { hostsToRead, hostsToVerify } from '../steps/reads.ts';
 import {
   commandOf,
   receivingHosts,
   runPostconditions,
   type Step,
   stableTime,
-  startsWeave,
   trafficOf,
 } from '../steps/step.ts';
-import { isOnlyRetryLeft, withMissedRestart } from './missed-restart.ts';
+import {
+  hostsToReadAhead,
+  maxContextAge,
+  readHostsEffect,
+  readIntervals,
+  renewReadings,
+} from './evidence.ts';
+import { isOnlyRetryLeft, withMissedRestart, withoutOutagesOfStep } from './outages.ts';
 import { didNotRun, type StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
-import { withoutOutagesOfStep } from './run-outages.ts';
-import { checkWithEarlierReadings, markStepVerified } from './run-steps.ts';
+import {
+  checkWithEarlierReadings,
+  markStepFailed,
+  markStepUncertain,
+  markStepVerified,
+  skipStep,
+} from './run-steps.ts';
 import {
   allSteps,
   currentStep,
@@ -33,16 +45,6 @@ import {
   withEffects,
   withPhase,
 } from './run-update.ts';
-import { hostsToReadAhead } from './shared-readings.ts';
-import { skipStep } from './skip-step.ts';
-import { markStepFailed, markStepUncertain } from './step-problems.ts';
-import {
-  areHostsReadSince,
-  maxContextAge,
-  readHostsEffect,
-  readIntervals,
-  renewReadingsEffects,
-} from './step-readings.ts';
 
 // What happens to a step after its command was sent: `applyOutcome` judges how the command ended, and then `verifyStep`
 // watches the step's postconditions. If nobody knows whether the command worked, `recheckUncertain` watches them.
@@ -87,9 +89,6 @@ export const applyOwnOutcome = (
     applyOutcome(withoutUsedPreparations(run, step, outcome), step, outcome, sentAt, now),
   );
 
-/** Withdraws the confirmation that the operator gave for several steps at once, so that they are asked again. */
-const withoutConfirmation = (run: Run): Run => ({ ...run, confirmedGroup: null });
-
 /** Merges the effects that read hosts, since each of them also polls all peers. */
 const withOneReading = (effects: readonly RunEffect[]): readonly RunEffect[] => {
   const hosts = effects.flatMap((effect) => (effect.kind === 'inspect' ? effect.hosts : []));
@@ -112,7 +111,7 @@ const addBatchOutcome = (
   if (step === undefined) return [run, effects];
   const [next, laterEffects] =
     outcome.kind === 'unsent'
-      ? withEffects(withPhase(withoutConfirmation(atLaterStep), { phase: 'waiting' }))
+      ? withEffects(withPhase(atLaterStep, { phase: 'waiting' }))
       : applyOutcome(atLaterStep, step, outcome, sentAt, now);
   return [{ ...next, at: run.at }, withOneReading([...effects, ...laterEffects])];
 };
@@ -159,11 +158,8 @@ export const applyOutcome = (
   const hasSucceeded = succeeded(outcome);
   const noEffectReason = hasSucceeded ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
   if (noEffectReason) return markStepFailed(run, step, now, { why: noEffectReason, changed: 'maybe' });
-  // The postconditions decide even after an error. But then the operator must confirm the later steps again.
-  const verifying = withPhase(
-    hasSucceeded ? run : withoutConfirmation(run),
-    verifyingSince(now, outcome, sentAt),
-  );
+  // The postconditions decide even after an error.
+  const verifying = withPhase(run, verifyingSince(now, outcome, sentAt));
   return withEffects(verifying, { kind: 'inspect', hosts: hostsToVerify(step) });
 };
 
@@ -196,12 +192,14 @@ const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Mi
  * starts weave on the hosts to be tested, or resets one that leaves, and the testing step may reuse an earlier result.
  */
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
-  const nextTestStep = allSteps(run).slice(run.at).find(trafficOf);
+  const nextTestStep = allSteps(run)
+    .slice(run.at + 1)
+    .find(trafficOf);
   const test = nextTestStep && trafficOf(nextTestStep);
   const effect = commandOf(step)?.weave;
-  const hasJoined = startsWeave(step) && (test?.only ?? null) === step.on;
+  const hasJoined = effect === 'starts' && (test?.only ?? null) === step.on;
   const hasLeft = effect === 'resets' && test?.only === undefined && !test?.hosts.includes(step.on ?? '');
-  if (!test?.mayReuse || !(hasJoined || hasLeft)) return [];
+  if (!test?.reuseFor || !(hasJoined || hasLeft)) return [];
   // Read no hosts, only test. With `renews`, a test that is already in progress is not repeated.
   return [{ kind: 'inspect', hosts: [], testsFor: nextTestStep, renews: true }];
 };
@@ -235,7 +233,7 @@ function finishOnceStable(
     );
   }
   const watching = withPhase(run, { ...phase, heldSince, readAhead });
-  const isRead = !readAhead || areHostsReadSince(step, context, readAhead.since, readAhead.hosts);
+  const isRead = !readAhead || areRead(context, readAhead.hosts, readAhead.since);
   const isOver = remaining <= 0 && isRead && run.lock.kind === 'held';
   return isOver ? markStepVerified(watching, step, context, false, phase.checks) : [watching, effects];
 }
@@ -253,14 +251,11 @@ export const verifyStep = (
   timeSinceLastContext: Millis,
 ): RunUpdate => {
   const { now } = context;
-  const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying, {
-    needed: hostsToVerify(step),
-    maxTestAge: Number.POSITIVE_INFINITY,
-  });
+  const readEffects = renewReadings(context, hostsToVerify(step), phase.since, readIntervals.verifying);
   const timeout = verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
   const hasTimedOut = now - phase.since > timeout;
   const needsNoReadings = step.action.kind === 'human' && step.postconditions.length === 0;
-  const isRead = needsNoReadings || areHostsReadSince(step, context, phase.since, hostsToVerify(step));
+  const isRead = needsNoReadings || areRead(context, hostsToVerify(step), phase.since);
   if (!isRead && !hasTimedOut) return [run, readEffects];
 
   const checks = runPostconditions(step, context);
@@ -308,8 +303,8 @@ export const recheckUncertain = (
   context: CheckContext,
   phase: PhaseOf<'uncertain'>,
 ): RunUpdate => {
-  const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.uncertain);
-  if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
+  const readEffects = renewReadings(context, hostsToRead(step), phase.since, readIntervals.uncertain);
+  if (!areRead(context, hostsToRead(step), phase.since)) return [run, readEffects];
   if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context))
     return checkWithEarlierReadings(run, step, phase.since);
   const checks = runPostconditions(step, context);

@@ -1,11 +1,10 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
 import { hostsWithVerb } from '../../base/text/formatting.ts';
-import type { Message } from '../../base/text/message.ts';
-import { joinMessages, msg } from '../../base/text/message.ts';
+import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import { storedParts } from '../../base/text/stored-message.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
-import type { JournalEntry } from '../../journal/entry.ts';
+import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
@@ -44,10 +43,16 @@ import { wholeUndo } from './outcome.ts';
  * An effect is an action that the engine of a change asks for. These four are logged: recording the current step in the
  * cluster's lock, writing a journal entry, running a command, and closing the change.
  */
-export type LoggedEffect = EffectOf<'record' | 'journal' | 'run' | 'close'>;
+export type LoggedEffect = EffectOf<'record' | 'journal' | 'said' | 'run' | 'close'>;
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
-type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string; readonly resume: string };
+type EntryContext = {
+  readonly log: readonly JournalEntry[];
+  readonly at: string;
+  readonly resume: string;
+  /** What a person has confirmed with the effect, in the words of the screen. */
+  readonly confirmed?: Confirmation;
+};
 
 /** Renders a message for the log: hosts keep their addresses, and a command has a line of its own. */
 const loggedText = (run: Run, message: Message | null | undefined): string | undefined => {
@@ -193,6 +198,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
     ...(JSON.stringify(outages) !== JSON.stringify(loggedOutages(entryContext.log)) && { outages }),
     ...downtimeFields(run, entryContext.log, effect.kind === 'close'),
   };
+  const { confirmed } = entryContext;
   switch (effect.kind) {
     // The run records each step in the cluster's lock when it arrives there.
     case 'record':
@@ -206,9 +212,11 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
       };
     case 'journal':
       return { ...stamp, ...withFinalTitle(withDetails(effect.entry, run), run, entryContext) };
+    case 'said':
+      return { kind: 'said', ...stamp, step: effect.step, words: effect.words, confirmed };
     // A command is logged as an intent before it is sent. Its outcome gets an entry of its own.
     case 'run': {
-      const { step, attempt, on, command, confirmed, detour } = effect;
+      const { step, attempt, on, command, detour } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
       const sentStep = allSteps(run).find(({ id }) => id === step);
       const undo = sentStep && !detour ? stepUndo(sentStep, run.context) : undefined;

@@ -5,6 +5,7 @@ import type { HookRun } from '../../host/hooks.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { afterStartCommand, EXIT_UNLINKED, type Occasion } from '../../remote/hooks.ts';
 import { type Check, type CheckContext, checkOn } from '../checks/check.ts';
+import { areRead } from '../checks/evidence.ts';
 import { checkFactsOfEach, lookUpHost } from '../checks/host-lookup.ts';
 import { inconclusive } from '../checks/result.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
@@ -48,7 +49,7 @@ const failureOn =
     const failures = ids.flatMap((id) => {
       const failure = hooksOn(context, id)?.debt?.failure;
       const isBusy = knownValue(lookUpHost(context, id).facts?.running);
-      const isFinal = (context.readings.get(id)?.at ?? 0) >= since && !isBusy;
+      const isFinal = areRead(context, [id], since) && !isBusy;
       return failure && isFinal ? describeFailure(id, failure) : [];
     });
     if (failures.length === 0) return null;

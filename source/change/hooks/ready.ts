@@ -34,7 +34,7 @@ export function readyGuard(turn: Turn, change: ChangeScope, announces: boolean):
     'The hook ready holds up no host that is out of service already',
   );
   const proviso = announces ? msg`The hook ready must pass first on ${listHosts(ids)}.` : undefined;
-  return { preconditions: [check], proviso, rechecksAfterAnswer: true };
+  return { preconditions: [check], proviso, rechecksAfterWait: true };
 }
 
 /** Makes the step that proves a turn wait for the hook `ready`. */

@@ -131,10 +131,10 @@ export type StepTraffic = {
   /** Whether the pairs without the host `only` are tested, too, so that the result can serve the final check. */
   readonly withOtherPairs?: boolean;
   /**
-   * Whether the step may reuse an earlier test whose result still holds. This lets the test of the host `only` begin
-   * early, while the step that started weave there is still being verified.
+   * The age up to which the step may reuse an earlier test, unless a command or the hosts show a reason against it.
+   * This lets the test of a host that joins begin while the step that started weave there is still being verified.
    */
-  readonly mayReuse?: boolean;
+  readonly reuseFor?: Millis;
   /** Set for the last test of a change, which also covers the hosts that were left out and are back. */
   readonly isFinal?: true;
 };

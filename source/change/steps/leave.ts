@@ -20,6 +20,7 @@ import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
 import { allPeersAnswer, noPendingAllocations } from '../checks/membership/peers.ts';
 import { attachedContainers, warnOfContainersAtReset } from '../checks/network/containers.ts';
+import { packetsReachPeers } from '../checks/network/handover.ts';
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/network/links.ts';
 import { describeMove } from '../checks/network/relocation.ts';
 import { answeringPeerReports, peerLabel } from '../checks/reports.ts';
@@ -94,6 +95,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     noPartition(all),
     sameRing(all),
     noPendingAllocations(all),
+    packetsReachPeers(id, others),
   ];
   const group = {
     id: 'leave',
@@ -157,7 +159,11 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
           warnIfNoUnit(id),
           readsOnlyFiles(allPeerListsEditable(others)),
         ],
-        action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART], weave: 'resets' }),
+        action: commandAction(() => weaveReset(peer), {
+          unchanged: [EXIT_WOULD_RESTART],
+          weave: 'resets',
+          traffic: isLast ? undefined : { hosts: all, only: id },
+        }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
         // The postconditions must keep passing for a round of gossip, or for just 5 s once the handover is final.
         wait: waitUpTo(60_000, {

@@ -1,8 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
-import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
-import { type Check, type ExtraFact, type HostRead, readsOn } from '../checks/check.ts';
+import { type Check, type CheckContext, type ExtraFact, type HostRead, readsOn } from '../checks/check.ts';
+import type { TestScope } from '../checks/evidence.ts';
+import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import type { StepTraffic } from './action.ts';
 import { alsoReading } from './builders.ts';
 import { commandOf, FINAL_CHECK_ID, maintenanceOf, type Step, stepHosts, trafficOf } from './step.ts';
 
@@ -50,8 +54,23 @@ export const hostsToVerify = memoize((step: Step): readonly HostAddress[] => {
 /** Returns the hosts whose readings tell whether an earlier traffic test still holds for this step. */
 export function hostsToCompare(step: Step): readonly HostAddress[] {
   const traffic = trafficOf(step);
-  if (!traffic?.mayReuse) return [];
+  if (!traffic?.reuseFor) return [];
   return traffic.only === undefined ? traffic.hosts : [traffic.only];
+}
+
+/** Returns what to test for a step now: its hosts whose weave answers, and in any case the one that it is about. */
+export function testScope(
+  { hosts, only, withOtherPairs, isFinal }: StepTraffic,
+  context: CheckContext,
+): TestScope {
+  const wanted = isFinal ? hosts : withoutLeftOutHosts(context, hosts);
+  const answering = new Set(
+    allHosts(context.view).flatMap((host) => (currentReport(host) ? host.peer.address : [])),
+  );
+  return {
+    hosts: wanted.filter((id) => id === only || answering.has(id)),
+    only: withOtherPairs ? undefined : only,
+  };
 }
 
 /**
@@ -124,7 +143,8 @@ export const probeOptionsFor = (
   const isWorkedOn = step && maintenanceOf(step)?.host === host;
   if (isWorkedOn && view?.peers.some(({ id, state }) => id === host && state === 'stopped'))
     return { files: true, spare: true };
-  const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
+  const dialling = reads.filter(({ isUsedEarly }) => isUsedEarly || !isVerifying);
+  const portByEntry = new Map(dialling.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
   const factNames = reads.flatMap(({ extraFacts = [], isUsedEarly }) =>
     extraFacts.filter((name) => !BEFORE_ACTION.includes(name) || isUsedEarly || !isVerifying),
   );
@@ -147,18 +167,6 @@ export const probeOptionsFor = (
   const isEnough = Object.keys(extras).length === 0 && needsOnlyFiles(steps, host, at, isVerifying);
   return isEnough ? { files: true } : extras;
 };
-
-/** Whether a reading with the options `given` has every fact that one with the options `wanted` would have. */
-export function readsAllOf(given: ProbeOptions, wanted: ProbeOptions): boolean {
-  const { files, ask = [], portOf, writes = [], units = [], ...flags } = wanted;
-  if (given.files && !files) return false;
-  return (
-    (Object.keys(flags) as (keyof typeof flags)[]).every((name) => !flags[name] || given[name]) &&
-    ask.every((entry) => given.ask?.includes(entry) && given.portOf?.(entry) === portOf?.(entry)) &&
-    writes.every((path) => given.writes?.includes(path)) &&
-    units.every((name) => given.units?.includes(name))
-  );
-}
 
 /** Makes a final check that tests traffic read those of its hosts whole of which earlier steps may have read only the files. */
 export function withWholeFinalReadings(steps: readonly Step[]): readonly Step[] {

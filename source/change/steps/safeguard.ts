@@ -1,5 +1,4 @@
-import type { Message } from '../../base/text/message.ts';
-import { msg } from '../../base/text/message.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -14,14 +13,14 @@ export type Safeguard = Partial<
     | 'reads'
     | 'saveState'
     | 'observe'
-    | 'rechecksAfterAnswer'
+    | 'rechecksAfterWait'
     | 'confirmedEarlier'
     | 'group'
     | 'job'
     | 'postconditions'
     | 'wait'
   > &
-    Pick<CommandAction, 'saveBefore' | 'saveOnHost' | 'unchanged' | 'alsoConfirmed' | 'proviso'>
+    Pick<CommandAction, 'saveBefore' | 'saveOnHost' | 'unchanged' | 'alsoConfirmed' | 'proviso' | 'traffic'>
 > & {
   /** Returns a sentence to show after the command of a host. */
   readonly sequel?: (context: CheckContext, host: HostAddress) => Message | undefined;
@@ -43,6 +42,7 @@ function actionOf(declared: CommandAction, on: Step['on'], safeguards: readonly 
     ...declared,
     unchanged: all.flatMap(({ unchanged = [] }) => unchanged),
     proviso: all.find(({ proviso }) => proviso)?.proviso,
+    traffic: all.find(({ traffic }) => traffic)?.traffic,
     saveBefore: savingAll(all.map(({ saveBefore }) => saveBefore)),
     alsoConfirmed: (context) => confirmed.map((read) => read(context)),
     // On the host, the script of a later safeguard runs first.
@@ -70,7 +70,7 @@ export function assembleStep(declared: Step, given: readonly (Safeguard | undefi
     reads: all.flatMap(({ reads = [] }) => reads),
     saveState: savingAll(all.map(({ saveState }) => saveState)),
     observe: savingAll(all.map(({ observe }) => observe)),
-    rechecksAfterAnswer: last('rechecksAfterAnswer'),
+    rechecksAfterWait: last('rechecksAfterWait'),
     confirmedEarlier: last('confirmedEarlier'),
     group: last('group'),
     job: last('job'),

@@ -125,8 +125,8 @@ export type Step = {
   readonly saveState?: (context: CheckContext) => SavedState;
   /** Like `saveState`, for what hosts soon forget. It is called until the step begins, which was entered at `since`. */
   readonly observe?: (context: CheckContext, since: Millis) => SavedState;
-  /** Set if its checks must pass once more, on new readings, between the answer and the command. */
-  readonly rechecksAfterAnswer?: true;
+  /** Set if its checks must pass on evidence from after its question, and after any wait. */
+  readonly rechecksAfterWait?: true;
   /** Set on a first step that ends an ongoing harm, and so comes before the first traffic test. */
   readonly isUrgent?: true;
   /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */
@@ -206,6 +206,10 @@ export const stepDiff = (step: Step, context: CheckContext) => commandOf(step)?.
 
 /** Returns the traffic test of a step, if it has one. */
 export const trafficOf = ({ action }: Step) => (action.kind === 'human' ? undefined : action.traffic);
+
+/** Returns the one host whose start a step proves by its test. A stop tests only whether it may begin. */
+export const provedHost = (step: Step): HostAddress | undefined =>
+  commandOf(step)?.weave ? undefined : trafficOf(step)?.only;
 
 /** Runs the checks that prove a step's result. The absence of its own host excuses none of them. */
 export const runPostconditions = ({ postconditions, on }: Step, context: CheckContext) =>

@@ -24,6 +24,7 @@ import { changeState, endState, type SavedState } from '../saved-state.ts';
 import { alsoSaving } from '../steps/builders.ts';
 import type { Step } from '../steps/step.ts';
 import { type Turn, wipedHosts } from '../steps/turn.ts';
+import { MAX_TEST_AGE } from './proof.ts';
 import type { TrafficScope } from './scope.ts';
 
 // The traffic test of the final check, and what it leaves on record.
@@ -123,7 +124,11 @@ function captureRemainingProblems(
 export const withFinalTest = (final: Step, scope: TrafficScope, turns: readonly Turn[]): Step => {
   const resetHosts = wipedHosts(turns);
   // A turn ends with a test of its own. Without one, the last test is from before the change, and proves nothing.
-  const traffic = { hosts: scope.after, mayReuse: turns.length > 0, isFinal: true } as const;
+  const traffic = {
+    hosts: scope.after,
+    reuseFor: turns.length > 0 ? MAX_TEST_AGE : undefined,
+    isFinal: true,
+  } as const;
   const action = { kind: 'check-only', traffic } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
   return alsoSaving({ ...final, action, preconditions }, (context) =>

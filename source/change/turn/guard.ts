@@ -4,9 +4,10 @@ import { readyGuard } from '../hooks/ready.ts';
 import { hostsToDrain } from '../hooks/state.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
 import { type Turn, takesPeerOut } from '../steps/turn.ts';
+import { lastTurnGuard } from './proof.ts';
 import type { Scope } from './scope.ts';
 
-// The guard of a turn: nothing is out on another host, and the hook `ready` passes.
+// The guard of a turn: nothing is out on another host, and the hook `ready` passes. Both must hold after the question.
 
 function waitsForReady(turn: Turn, { beside }: Scope): boolean {
   // A lockstep has already stopped the hosts before this one.
@@ -25,6 +26,8 @@ export function guardOf(
   const isFirst = at === 'disable' || !turn.disable;
   return [
     drainGuard(turn, scope),
+    takesAway ? { rechecksAfterWait: true } : undefined,
+    at === 'stop' ? lastTurnGuard(turn, scope) : undefined,
     takesAway ? replicaGuard(turn, scope.site) : undefined,
     waitsForReady(turn, scope) ? readyGuard(turn, scope, isFirst) : undefined,
   ];

@@ -1,5 +1,6 @@
 import { EXIT_JOB_NOT_BEGUN } from '../../remote/job.ts';
 import { readsOn } from '../checks/check.ts';
+import { areRead } from '../checks/evidence.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
 import { type Job, type Step, stepHosts } from '../steps/step.ts';
 import { finishesAlone, isMaintenance, startOf, type Turn } from '../steps/turn.ts';
@@ -34,7 +35,7 @@ function endOfJob(first: Step, job: Job): Safeguard {
   if (on === null || job.start === id)
     return { postconditions: [...postconditions, jobHasEnded(stepHosts(first), job)] };
   const failFastReason: Step['wait']['failFastReason'] = (context, since) =>
-    (context.readings.get(on)?.at ?? 0) < since ? null : describeJobFailure(context, on, job);
+    areRead(context, [on], since) ? describeJobFailure(context, on, job) : null;
   return { postconditions: [stoppedByJob(on, job, postconditions)], wait: { ...wait, failFastReason } };
 }
 

@@ -1,4 +1,5 @@
 import { hostRef, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { withWaitForApplications } from '../applications/watch.ts';
 import {
@@ -9,13 +10,28 @@ import {
 } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { withReadyHookAfter } from '../hooks/ready.ts';
+import { changeState } from '../saved-state.ts';
 import type { StepTraffic } from '../steps/action.ts';
 import { checkStep } from '../steps/builders.ts';
+import type { Safeguard } from '../steps/safeguard.ts';
 import { commandOf, type Step, startsWeave } from '../steps/step.ts';
-import { hostsAwaitingRepair, isMaintenance, isRestart, type Turn } from '../steps/turn.ts';
+import {
+  hostsAwaitingRepair,
+  isMaintenance,
+  isRestart,
+  startOf,
+  type Turn,
+  turnHosts,
+} from '../steps/turn.ts';
 import type { Scope, TrafficScope } from './scope.ts';
 
 // Proves that the network works at least as well after a turn as it did before the change.
+
+/** The age beyond which a test is repeated, even if the hosts show no difference. */
+export const MAX_TEST_AGE: Millis = 60_000;
+
+/** The same before a stop, so that a proof serves only the stop that follows it at once. */
+const MAX_PROOF_AGE: Millis = 10_000;
 
 /** Returns the step that tests the traffic before the change, and saves the result for later tests to compare. */
 const baselineStep = ({ before }: TrafficScope): Step =>
@@ -52,7 +68,7 @@ export const leavesTrafficAlone = (step: Step): boolean =>
 /** Returns the step that tests a peer after weave has started there. */
 const trafficTestStep = (
   id: HostAddress,
-  start: Step,
+  { start, stop }: Turn,
   laterSteps: readonly Step[],
   { after }: TrafficScope,
 ): Step => {
@@ -61,7 +77,8 @@ const trafficTestStep = (
   const traffic = {
     hosts: after,
     only: id,
-    mayReuse: true,
+    // A test from the time of the watch would miss what a restart is watched for.
+    reuseFor: stop ? undefined : MAX_TEST_AGE,
     withOtherPairs: laterSteps.every(leavesTrafficAlone),
   };
   return checkStep({
@@ -72,7 +89,7 @@ const trafficTestStep = (
     preconditions: [trafficAsBefore, warnOfNewFallbacks],
     saveState: (context) => captureOldFaults(context, id),
     // A test changes nothing. So if the change can safely be given up before the next step, it can be here, too.
-    abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
+    abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start?.abandon?.rollsBack },
   });
 };
 
@@ -92,13 +109,38 @@ function jointTestStep({ stop }: Turn, later: readonly Step[], { after }: Traffi
   });
 }
 
+/** Returns the hosts to test after a turn: all but those that later turns are to repair. */
+const provableHosts = (turn: Turn, scope: Scope): readonly HostAddress[] => {
+  const spared = hostsAwaitingRepair(turn, scope);
+  return scope.traffic.after.filter((id) => !spared.includes(id));
+};
+
+/** Holds the stop of a restart back unless the traffic of the turn before still works, after any wait, question or drain. */
+export function lastTurnGuard(turn: Turn, scope: Scope): Safeguard | undefined {
+  if (!isRestart(turn) || turn.isRepair || scope.beside) return undefined;
+  const { absentPeers = [] } = changeState.read(scope.saved);
+  const last = scope.turns
+    .slice(
+      0,
+      scope.turns.findIndex(({ stop }) => stop === turn.stop),
+    )
+    .findLast((one) => startOf(one) && turnHosts(one).some((id) => !absentPeers.includes(id)));
+  if (last === undefined) return undefined;
+  const traffic = {
+    hosts: provableHosts(last, scope),
+    only: last.start?.on ?? undefined,
+    reuseFor: MAX_PROOF_AGE,
+  };
+  return { traffic, preconditions: [trafficAsBefore] };
+}
+
 /** Returns the step that ends a turn: traffic, applications and `ready`. */
 export function proofOf(turn: Turn, scope: Scope, later: readonly Step[]): Step | undefined {
   const { start } = turn;
   const spared = hostsAwaitingRepair(turn, scope);
-  const traffic = { ...scope.traffic, after: scope.traffic.after.filter((id) => !spared.includes(id)) };
+  const traffic = { ...scope.traffic, after: provableHosts(turn, scope) };
   const test = start?.on
-    ? trafficTestStep(start.on, start, later, traffic)
+    ? trafficTestStep(start.on, turn, later, traffic)
     : jointTestStep(turn, later, traffic);
   if (test === undefined || !isRestart(turn)) return test;
   return withReadyHookAfter(withWaitForApplications(test, scope.site, spared), turn, scope);

@@ -1,5 +1,6 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import type { Clock } from '../../base/time.ts';
+import { confirmationIn } from '../../change/describe/question.ts';
 import type { Run } from '../../change/engine/run.ts';
 import {
   buildLogEntry,
@@ -52,7 +53,12 @@ export const createChangeLog = (file: LogFile | null, clock: Clock, currentRun: 
   };
 
   const entryFor = (effect: LoggedEffect): JournalEntry =>
-    buildLogEntry(effect, currentRun(), { log: entries, at: timestamp(), resume: file?.resume ?? '' });
+    buildLogEntry(effect, currentRun(), {
+      log: entries,
+      at: timestamp(),
+      resume: file?.resume ?? '',
+      confirmed: confirmationIn(effect),
+    });
 
   return {
     entries: () => entries,

@@ -159,10 +159,12 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         return;
       case 'journal':
         log.writeEffect(effect);
-        // `said` is a person's answer to a manual step. What they did by hand counts as a command.
-        if (effect.entry.kind !== 'said') return;
+        return;
+      case 'said':
+        log.writeEffect(effect);
+        // What a person did by hand counts as a command.
         inspector.invalidateTraffic();
-        void announcer.announce(effect.entry.step, 'this');
+        void announcer.announce(effect.step, 'this');
         return;
       case 'run':
         void send(effect);

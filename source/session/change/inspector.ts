@@ -1,8 +1,9 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext, StepReading } from '../../change/checks/check.ts';
+import { areRead } from '../../change/checks/evidence.ts';
 import { lookUpHost } from '../../change/checks/host-lookup.ts';
+import { watchedHosts } from '../../change/engine/evidence.ts';
 import type { EffectOf, Run } from '../../change/engine/run.ts';
-import { watchedHosts } from '../../change/engine/watched-hosts.ts';
 import type { ReadPosition } from '../../change/procedure.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -31,8 +32,7 @@ const maxReadWait: Millis = 8_000;
 /** Whether both weave's report and the facts of a host are from `since` or later. */
 const isPolledAndReadSince = (context: CheckContext, id: HostAddress, since: Millis): boolean => {
   const { state } = lookUpHost(context, id);
-  const reading = context.readings.get(id);
-  return state !== null && isPolledSince(state, since) && reading !== undefined && reading.at >= since;
+  return state !== null && isPolledSince(state, since) && areRead(context, [id], since);
 };
 
 /**
@@ -118,8 +118,8 @@ export const startInspector = (
      * Reads `hosts`, polls the cluster, and runs the traffic test of the step `testsFor`. `renews`: it is only a
      * periodic refresh. `isRetry`: a person has asked for it, and gets a new test and a new login.
      */
-    inspect: ({ hosts, testsFor, renews, since }: EffectOf<'inspect'>, isRetry: boolean): void => {
-      if (isRetry) traffic.invalidate();
+    inspect: ({ hosts, testsFor, renews, since, isAnew }: EffectOf<'inspect'>, isRetry: boolean): void => {
+      if (isRetry || isAnew) traffic.invalidate();
       // To reuse an earlier result, the test needs readings and a poll from after its call. So it is called first.
       if (testsFor) void traffic.test(testsFor, renews, since);
       readings.read(hosts, renews);

@@ -61,7 +61,7 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
   const { access, log, announcer } = parts;
   const { alongside = [], batch = [], jobCommands = [] } = effect;
   // A person's confirmation is logged only once, with the first command.
-  const asEffect = (other: HostCommand) => ({ ...effect, ...other, confirmed: undefined });
+  const asEffect = (other: HostCommand) => ({ ...effect, ...other, answer: undefined });
   const commands = [effect, ...[...alongside, ...batch].map(asEffect)];
   if (access === null) return noneSent(commands, 'this is only a plan.');
   const intents = [...commands, ...jobCommands.map(asEffect)].map(log.entryFor);

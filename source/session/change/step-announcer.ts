@@ -1,6 +1,6 @@
 import type { Clock, Millis } from '../../base/time.ts';
-import { stateToRecord } from '../../change/engine/record-state.ts';
 import type { Run } from '../../change/engine/run.ts';
+import { stateToRecord } from '../../change/engine/run-steps.ts';
 import { buildTasks, taskPosition } from '../../change/engine/tasks.ts';
 import { buildHandover } from '../../change/history/handover.ts';
 import { ROLLBACK_CHECK_ID } from '../../change/steps/step.ts';

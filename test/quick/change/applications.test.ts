@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { runChecks } from '../../../source/change/checks/run-checks.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
-import { describeStoppedContainers } from '../../../source/change/describe/risks.ts';
+import { describeRisks } from '../../../source/change/describe/risks.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
+import { risksOf } from '../../../source/change/engine/risks.ts';
+import type { Run } from '../../../source/change/engine/run.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../source/change/review/plan-differences.ts';
 import { commandOf, stepCommands } from '../../../source/change/steps/step.ts';
@@ -308,7 +310,10 @@ describe('the plan', () => {
     ['has no unit', '-', null],
   ])('tells the question of a restart whether a container %s', (_, owner, text) => {
     const context = contextAt(0, [...shop(), state('db', { owner })]);
-    expect(describeStoppedContainers(context, restart.steps(plannedState(restart, context)))).toBe(text);
+    const run = { procedure: restart, context, saved: plannedState(restart, context) } as Run;
+    const { stopped } = risksOf(run, context, restart.steps(run.saved));
+    const risks = { drain: null, losses: [], stopped, unfinished: [], silent: [] };
+    expect(describeRisks(run, context, risks)).toEqual(text ? [text] : []);
   });
 
   it.each([restart, maintain, remove])(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { serves } from '../../../source/change/checks/evidence.ts';
 import { describeChange } from '../../../source/change/describe/describe.ts';
-import { readsAllOf } from '../../../source/change/steps/reads.ts';
 import type { Command } from '../../../source/remote/command.ts';
 import type { ProbeOptions } from '../../../source/remote/read-host.ts';
 import type { ActiveChange, ChangeRequest } from '../../../source/session/change/model.ts';
@@ -77,6 +77,11 @@ describe('before the first question', () => {
 
 const port = (number: number) => ({ ask: ['h1'], ports: true, portOf: () => number });
 
+const readyFor = (host: string): ProbeOptions => ({
+  ready: true,
+  occasion: { change: 'c', kind: 'restart-all', hosts: [host] },
+});
+
 it.each<[string, ProbeOptions, ProbeOptions, boolean]>([
   [
     'it has more',
@@ -90,8 +95,10 @@ it.each<[string, ProbeOptions, ProbeOptions, boolean]>([
   ['another write was tried', { writes: ['/a'] }, { writes: ['/b'] }, false],
   ['a unit is missing', { units: ['a'] }, { units: ['a', 'b'] }, false],
   ['another port was tried', port(1), port(2), false],
-])('whether a reading serves a later step if %s', (_, given, wanted, serves) => {
-  expect(readsAllOf(given, wanted)).toBe(serves);
+  ['the hook ready was told the same', readyFor('h1'), readyFor('h1'), true],
+  ['the hook ready was told of another turn', readyFor('h1'), readyFor('h2'), false],
+])('whether a reading serves a later step if %s', (_, given, wanted, isServed) => {
+  expect(serves({ at: 0, options: given }, { since: 0, options: wanted })).toBe(isServed);
 });
 
 describe('a peer that only gets a new list', () => {

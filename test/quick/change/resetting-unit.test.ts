@@ -1,15 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { addressesRestored } from '../../../source/change/checks/addresses/addresses-at-restart.ts';
 import { runChecks } from '../../../source/change/checks/run-checks.ts';
-import { describeOutage } from '../../../source/change/describe/risks.ts';
-import { outagesOf } from '../../../source/change/engine/expected-outages.ts';
+import { describeRisks } from '../../../source/change/describe/risks.ts';
+import { outagesOf, risksOf } from '../../../source/change/engine/risks.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
 import { hostState } from '../../../source/change/saved-state.ts';
+import type { Step } from '../../../source/change/steps/step.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
 import { host } from '../../support/cluster/world.ts';
 import { plainLines } from '../../support/plans/messages.ts';
 import { changeOf, five, withIpam, worldAt } from '../../support/plans/steps.ts';
 import { recordedWorld } from '../../support/setups/recordings.ts';
+
+const warningsOf = (run: Run, steps: readonly Step[]) =>
+  run.context ? describeRisks(run, run.context, risksOf(run, run.context, steps)) : [];
 
 const healthy = worldAt('18-golden-add/0-before');
 const [recorded] = recordedWorld('reset-at-each-start').readings.values();
@@ -47,7 +51,7 @@ describe('a restart of all peers together, of which one has a unit that resets w
   });
 
   it('says which containers come back', () => {
-    expect(plainLines(describeOutage(run, steps) ?? '')).toEqual([
+    expect(plainLines(warningsOf(run, steps)[0] ?? '')).toEqual([
       '1 container on 10.77.0.12 loses the weave network until weave is back, and may get another address: db. 1 container on 10.77.0.14 loses the weave network for about 6 s: web.',
     ]);
   });
@@ -67,5 +71,5 @@ it.each([
   const containers = containersOf(methods.map((method) => container(method, { method })));
   const procedure = changeOf(kind, five, 'h2');
   const run = { procedure, context: healthy({ hosts: { h2: { containers } } }), saved: {} } as Run;
-  expect(plainLines(describeOutage(run, procedure.steps({})) ?? '').join()).toContain(`network ${time}:`);
+  expect(plainLines(warningsOf(run, procedure.steps({}))[0] ?? '').join()).toContain(`network ${time}:`);
 });

@@ -45,9 +45,9 @@ it.each<[ChangeKind, string | null, string]>([
   [
     'upgrade',
     null,
-    'preflight > traffic, start:h1 > traffic:h1, start:h2 > traffic:h2, traffic:h2 > summary',
+    'preflight > traffic, start:h1 > traffic:h1, trial > stop:h2, start:h2 > traffic:h2, traffic:h2 > summary',
   ],
-  ['remove-peer', 'h2', 'preflight > traffic, retire-backups > summary'],
+  ['remove-peer', 'h2', 'preflight > traffic, disable > reset, retire-backups > summary'],
   ['prime', 'h1', ''],
 ])('tests traffic in %s', (kind, target, expected) => {
   const steps = changeOf(kind, ['h1', 'h2'], target).steps({});

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
-import { type Command, commandLine, isSameCommand, revealInput } from '../../../source/remote/command.ts';
+import { type Command, commandKey, commandLine, revealInput } from '../../../source/remote/command.ts';
 import {
   deleteBackups,
   fileUnchangedCodes,
@@ -61,9 +61,9 @@ describe('commands that edit files', () => {
     const [one, other] = [base, 'b'.repeat(64)].map((each) => writeEnvironmentFile(peer, each, 'r1', text));
     if (one === undefined || other === undefined) throw new Error('no commands');
     const { input: _, ...without } = one;
-    expect(isSameCommand(one, { ...one })).toBe(true);
+    expect(commandKey({ ...one })).toBe(commandKey(one));
     for (const different of [other, without, { ...one, args: [...one.args, 'x'] }])
-      expect(isSameCommand(one, different)).toBe(false);
+      expect(commandKey(different)).not.toBe(commandKey(one));
   });
 });
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { describeChange } from '../../../source/change/describe/describe.ts';
+import { waitingAnswer } from '../../../source/change/engine/consent.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
 import { currentStep } from '../../../source/change/engine/run-update.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
@@ -9,6 +10,7 @@ import { memoryTest } from '../../support/change/memory-test.ts';
 
 const { openSite, openConsole, asked, confirm, drive } = memoryTest();
 const [h1, h2 = ''] = addresses(2);
+const isStopOfH2 = (line: string) => line.startsWith(`${h2} systemctl stop`);
 const careless = { expects: ['*'], confirmsGroups: true };
 
 const until = (change: ActiveChange, holds: (run: Run) => unknown) =>
@@ -66,19 +68,6 @@ it('an early answer lapses if a check objects, even one that is then accepted', 
   expect(site.done).toEqual([]);
 });
 
-it('an early answer lapses if the question has changed meanwhile', async () => {
-  const site = await openSite({ peers: 3, scenario: 'applications' });
-  const change = await restart('restart-all');
-  await answerEarly(change, `stop:${h1}`);
-  const { answer } = change.snapshot().run;
-  site.demo.testbed.machine('h1').services[0]?.stop();
-  await asked(change, `stop:${h1}`);
-  expect([answer?.step, eventsOf(change).filter((event) => event.startsWith('intent'))]).toEqual([
-    `stop:${h1}`,
-    [],
-  ]);
-});
-
 it('the next command waits for the watch and for the traffic test of the turn before', async () => {
   await openSite({ peers: 3 });
   const change = await restart('restart-all');
@@ -98,8 +87,9 @@ it('an early answer lapses if the watched result breaks', async () => {
   await confirm(change, `stop:${h1}`);
   await answerEarly(change, `stop:${h2}`);
   await site.demo.faults.run('stop h1');
-  const run = await until(change, ({ answer }) => answer === undefined);
-  expect([run.sent.has(`stop:${h2}`), run.ahead]).toEqual([false, undefined]);
+  await until(change, (run) => waitingAnswer(run) === undefined);
+  await until(change, ({ phases, at }) => phases[at]?.phase === 'failed' || site.done.some(isStopOfH2));
+  expect([site.done.filter(isStopOfH2), change.snapshot().run.ahead]).toEqual([[], undefined]);
 });
 
 it.each(['restart-peer', 'restart-all'] as const)(

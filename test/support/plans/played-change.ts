@@ -1,5 +1,6 @@
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { confirmationIn } from '../../../source/change/describe/question.ts';
 import { type CheckDecisions, openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
 import { unresolvedChecks } from '../../../source/change/engine/preconditions.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../../source/change/engine/run.ts';
@@ -9,6 +10,7 @@ import { buildLogEntry, loggedOutcome } from '../../../source/change/history/ent
 import { handoverFromLock } from '../../../source/change/history/handover.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { procedures, runningChange } from '../../../source/change/procedures/index.ts';
+import { testScope } from '../../../source/change/steps/reads.ts';
 import { trafficOf } from '../../../source/change/steps/step.ts';
 import type { HostAddress } from '../../../source/host/inventory.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
@@ -150,7 +152,10 @@ export function playChange(
       if (!plan && effect.kind !== 'inspect' && effect.kind !== 'evaluate' && effect.kind !== 'interrupt') {
         const moment = { log, at: stamp().at, resume: 'weave-console resume --cluster prod' };
         const logged = effect.kind === 'run' ? withBatch(effect) : [effect];
-        log = [...log, ...logged.map((one) => buildLogEntry(one, run, moment))];
+        log = [
+          ...log,
+          ...logged.map((one) => buildLogEntry(one, run, { ...moment, confirmed: confirmationIn(one) })),
+        ];
       }
       if (effect.kind !== 'run') continue;
       running = effect;
@@ -197,7 +202,10 @@ export function playChange(
         seen = lookAt(fixture, now, { change: underWay, earlier: seen, anyMembers: resumes !== undefined });
         tell({
           kind: 'context',
-          context: { ...seen, ...(test && { traffic: { step: step.id, at: now, test } }) },
+          context: {
+            ...seen,
+            ...(test && { traffic: { step: step.id, at: now, scope: testScope(traffic, seen), test } }),
+          },
         });
       }
     },

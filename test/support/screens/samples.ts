@@ -138,6 +138,7 @@ const yes = (change: PlayedChange): void => {
     confirmationId: phase.confirmationId,
     ...(typed !== undefined ? { typed } : { group: true }),
   });
+  if (steps[run.at]?.rechecksAfterWait) change.pass();
 };
 const cut = {
   kind: 'lost',

@@ -8,8 +8,7 @@ import { findWeavePort, firewallPorts, portAfterCopy } from '../../../cluster/we
 import { isIpv4, parseHostPort } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { nameObstacle } from '../../../host/startup/network-obstacles.ts';
-import type { HostRead } from '../check.ts';
-import { type Check, type CheckContext, check, withReads } from '../check.ts';
+import { type Check, type CheckContext, check, type HostRead, withReads } from '../check.ts';
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { block, type CheckIssue, inconclusive, isBlocking } from '../result.ts';
@@ -226,27 +225,44 @@ export const portsOpen = (
     }),
   );
 
-/**
- * Checks that each of `hosts` can connect to weave's port on those of `peers` whose weave answers. `entryOf`
- * returns the address to try for a peer, by default its entry in PEERS.
- */
+const listedEntry = (view: ClusterView | undefined, id: HostAddress) => (view ? listEntryFor(view, id) : id);
+
+/** Returns the reads by which `hosts` try weave's port on `peers`. `entryOf` returns the address to try for a peer. */
+export const peerPortReads = (
+  hosts: readonly HostAddress[],
+  peers: readonly HostAddress[],
+  entryOf = listedEntry,
+): readonly HostRead[] =>
+  hosts.map((host) => ({
+    host,
+    entries: (view) => new Map(peers.map((id) => [entryOf(view, id), findWeavePort(view, id)])),
+  }));
+
+/** Returns the results of those reads, for the peers whose weave answers. */
+export function peerPortProbes(
+  context: CheckContext,
+  hosts: readonly HostAddress[],
+  peers: readonly HostAddress[],
+  entryOf = listedEntry,
+): readonly PortProbe[] {
+  const { view } = context;
+  return peers
+    .filter((id) => lookUpHost(context, id).report !== null)
+    .flatMap((to) =>
+      portProbes(context, readableHosts(context, hosts), to, entryOf(view, to), findWeavePort(view, to)),
+    );
+}
+
+/** Checks that each of `hosts` can connect to weave's port on those of `peers` whose weave answers. */
 export const reachesRunningPeers = (
   hosts: readonly HostAddress[],
   peers: readonly HostAddress[],
-  entryOf = (view: ClusterView | undefined, id: HostAddress) => (view ? listEntryFor(view, id) : id),
+  entryOf = listedEntry,
 ): Check =>
   withReads(
-    hosts.map((host) => ({
-      host,
-      entries: (view) => new Map(peers.map((id) => [entryOf(view, id), findWeavePort(view, id)])),
-    })),
+    peerPortReads(hosts, peers, entryOf),
     check('ports', msg`Weave's port on ${listHosts(peers)} can be reached`, (context) => {
-      const running = peers.filter((id) => lookUpHost(context, id).report !== null);
-      const { view } = context;
-      const probes = running.flatMap((to) =>
-        portProbes(context, readableHosts(context, hosts), to, entryOf(view, to), findWeavePort(view, to)),
-      );
-      const failed = probes.filter(({ reach }) => reach !== 'open');
-      return portsIssue(context, failed, (id) => listEntryFor(view, id));
+      const failed = peerPortProbes(context, hosts, peers, entryOf).filter(({ reach }) => reach !== 'open');
+      return portsIssue(context, failed, (id) => listEntryFor(context.view, id));
     }),
   );

@@ -27,8 +27,7 @@ import { type Obstacle, undecidedObstacle } from '../../../host/startup/obstacle
 import { lastFailureGap, lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
 import { configGap, versionGap } from '../../../host/startup/setup-gaps.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
-import type { SavedState } from '../../saved-state.ts';
-import { changeState } from '../../saved-state.ts';
+import { changeState, type SavedState } from '../../saved-state.ts';
 import { wrongRangeReason } from '../addresses/range.ts';
 import {
   type Check,
@@ -39,6 +38,7 @@ import {
   readsOn,
   warningsBlock,
 } from '../check.ts';
+import { areRead } from '../evidence.ts';
 import { factsOfHosts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { withDockerCheck } from './docker.ts';
@@ -266,7 +266,7 @@ export const startFailureReason =
     if (wrongRange !== null) return wrongRange;
     // A unit that exits after the launch is inactive although weave runs.
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
-    const isReadingOld = (context.readings.get(id)?.at ?? 0) < since;
+    const isReadingOld = !areRead(context, [id], since);
     if (unit === null || isReadingOld) return null;
     const isUnitDown = unit.active === 'inactive' || hasLastRunFailed(unit);
     if (isUnitDown)

@@ -14,7 +14,13 @@ it('asks for those hosts of a group at once that were shown together', () => {
   const asks = (...others: readonly string[]) => {
     const phases = run.phases.map((phase) =>
       phase.phase === 'ready'
-        ? { ...phase, shown: new Map([...phase.shown].filter(([id]) => !others.includes(id))) }
+        ? {
+            ...phase,
+            question: {
+              risks: [],
+              steps: new Map([...phase.question.steps].filter(([id]) => !others.includes(id))),
+            },
+          }
         : phase,
     );
     const { lines, actions } = describeChange({ ...run, phases }, steps, now, { ticket: '' });
@@ -92,7 +98,7 @@ it.each([
     checks: [],
     confirmationId: 1,
     command: null,
-    shown: new Map(),
+    question: { steps: new Map(), risks: [] },
   } as const;
   expect(textOf(step && questionPanel(run, step, ready).title)).toBe(`your decision: ${why}`);
 });

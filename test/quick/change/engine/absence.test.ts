@@ -4,7 +4,7 @@ import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { describeGivingUp, describeGoingOn } from '../../../../source/change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../../../source/change/engine/absence.ts';
 import { openPlan } from '../../../../source/change/engine/open-run.ts';
-import { stateToRecord } from '../../../../source/change/engine/record-state.ts';
+import { stateToRecord } from '../../../../source/change/engine/run-steps.ts';
 import { stepsTitle } from '../../../../source/change/engine/tasks.ts';
 import { buildHandover } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';

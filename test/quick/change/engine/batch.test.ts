@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { stateToRecord } from '../../../../source/change/engine/record-state.ts';
+import { stateToRecord } from '../../../../source/change/engine/run-steps.ts';
 import { buildHandover } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import type { Outcome } from '../../../../source/remote/command.ts';

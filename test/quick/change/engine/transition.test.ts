@@ -1,14 +1,19 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Secret } from '../../../../source/base/text/secret.ts';
-import type { Check } from '../../../../source/change/checks/check.ts';
-import { readsOn } from '../../../../source/change/checks/check.ts';
+import { type Check, readsOn } from '../../../../source/change/checks/check.ts';
 import { mergeIssues } from '../../../../source/change/checks/merge-results.ts';
-import type { CheckLevel } from '../../../../source/change/checks/result.ts';
-import { block, missingHosts, warn, withCommands } from '../../../../source/change/checks/result.ts';
+import {
+  block,
+  type CheckLevel,
+  missingHosts,
+  warn,
+  withCommands,
+} from '../../../../source/change/checks/result.ts';
+import { confirmationIn } from '../../../../source/change/describe/question.ts';
+import { maxContextAge } from '../../../../source/change/engine/evidence.ts';
 import { openPlan, openRun, resumeRun } from '../../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../../source/change/engine/run.ts';
-import { maxContextAge } from '../../../../source/change/engine/step-readings.ts';
 import { needsNoResume } from '../../../../source/change/engine/stop-rules.ts';
 import { buildTasks } from '../../../../source/change/engine/tasks.ts';
 import { transition } from '../../../../source/change/engine/transition.ts';
@@ -621,7 +626,7 @@ describe('the confirmation of a group', () => {
   };
   const shown = (d: ReturnType<typeof drive>) => {
     const at = d.at();
-    return at?.phase === 'ready' ? [...at.shown.keys()] : null;
+    return at?.phase === 'ready' ? [...at.question.steps.keys()] : null;
   };
 
   it('covers the steps that were shown with it, but for those that need no change', () => {
@@ -808,7 +813,7 @@ describe('a resumed change', () => {
     expect(d.phase()).toBe('checking');
     d.see({ ...todo, 'd-after': 'block' }, 100, read('h2', 'h3'));
     const at = d.at();
-    expect(at?.phase === 'ready' && [...at.shown.keys()]).toEqual(['b', 'c']);
+    expect(at?.phase === 'ready' && [...at.question.steps.keys()]).toEqual(['b', 'c']);
   });
 });
 
@@ -839,14 +844,11 @@ describe('a manual step', () => {
   it('is in the journal, and waits for its result', () => {
     const d = start(stepOf('a', byHand), stepOf('b'));
     d.see(todo);
-    expect(d.confirm()[0]).toEqual({
-      kind: 'journal',
-      entry: {
-        kind: 'said',
-        step: 'a',
-        words: 'it boots',
-        confirmed: { question: 'a?', shown: [{ hosts: [], lines: ['reboot it.'] }] },
-      },
+    const [said] = d.confirm();
+    expect(said).toMatchObject({ kind: 'said', step: 'a', words: 'it boots' });
+    expect(said && confirmationIn(said)).toEqual({
+      question: 'a?',
+      shown: [{ hosts: [], lines: ['reboot it.'] }],
     });
     d.see(todo);
     expect([d.run().context?.doneByHand, d.ran]).toEqual([new Map([['a', 200]]), []]);
@@ -1009,7 +1011,7 @@ describe('whatever happens in whatever order', () => {
             if (given.kind === 'confirmed')
               expect(phase).toMatchObject({ phase: 'ready', confirmationId: given.confirmationId });
             else {
-              expect([given.kind, before.confirmedGroup?.has(step)]).toEqual(['world', true]);
+              expect([given.kind, before.consent.given?.steps.has(step)]).toEqual(['world', true]);
               expect(levels[`${step}-before`] ?? 'pass').toBe('pass');
             }
           }

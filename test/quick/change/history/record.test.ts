@@ -4,7 +4,7 @@ import { hostRef, msg } from '../../../../source/base/text/message.ts';
 import { formatLine } from '../../../../source/base/text/render.ts';
 import { buildProcedure } from '../../../../source/change/build-procedure.ts';
 import { changeMarkdown, changePage } from '../../../../source/change/describe/record.ts';
-import { stateToRecord } from '../../../../source/change/engine/record-state.ts';
+import { stateToRecord } from '../../../../source/change/engine/run-steps.ts';
 import { buildHandover, handoverFromLock } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../../../source/change/history/record.ts';
 import { procedures } from '../../../../source/change/procedures/index.ts';

@@ -15,7 +15,7 @@ const stepOf = (id: string, mayReuse = true) =>
     title: id,
     why: '',
     preconditions: [],
-    action: { kind: 'check-only', traffic: { hosts, mayReuse } },
+    action: { kind: 'check-only', traffic: { hosts, reuseFor: mayReuse ? 60_000 : undefined } },
   });
 
 /** Five peers that have had one test. What is set in `world.path` and `world.looks` shows only once the hosts are read again. */

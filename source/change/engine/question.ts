@@ -1,7 +1,10 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { commandKey } from '../../remote/command.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { CheckRecord } from '../checks/result.ts';
+import { containersOn } from '../checks/running.ts';
 import { restOfJob } from '../steps/job.ts';
 import {
   commandOf,
@@ -13,18 +16,12 @@ import {
   stepHosts,
 } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
-import { stepCommand } from './preconditions.ts';
-import type { PhaseOf, Run } from './run.ts';
-import { allSteps } from './run-update.ts';
-import { restOfGroup } from './step-groups.ts';
+import { overriddenChecks, stepCommand } from './preconditions.ts';
+import { type Risks, risksOf } from './risks.ts';
+import type { PhaseOf, Question, Risk, Run } from './run.ts';
+import { allSteps, restOfGroup } from './run-update.ts';
 
-// Decides which steps one confirmation covers, and what of them must stay the same until they run.
-
-/**
- * The fingerprint of each step that a confirmation covers, by step id. A fingerprint is a `Secret` because it includes
- * the passwords in a diff: a changed password must void the confirmation, too.
- */
-type Fingerprints = ReadonlyMap<string, Secret>;
+// Builds the question of a step: which steps it is about, what they send, and what is at risk.
 
 /** Returns what must stay the same for a step's confirmation to hold: the diff of its file, or else its commands. */
 const fingerprint = (step: Step, context: CheckContext): Secret => {
@@ -33,7 +30,10 @@ const fingerprint = (step: Step, context: CheckContext): Secret => {
     const diff = computeDiff(context);
     return new Secret(JSON.stringify([diff?.lines, diff?.whole.reveal()]));
   }
-  const commands = stepCommands(step, context).map(({ on, command }) => [on, command.script, command.args]);
+  const commands = stepCommands(step, context).map(({ on, command }) => [
+    on,
+    commandKey(commandOf(step)?.varies ? { ...command, input: undefined } : command),
+  ]);
   return new Secret(JSON.stringify([commands, commandOf(step)?.alsoConfirmed?.(context)]));
 };
 
@@ -67,15 +67,47 @@ const stepsWithWork = (steps: readonly Step[], context: CheckContext): readonly 
   });
 };
 
-/** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
-const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Fingerprints => {
+/** Lists the risks one by one, so that a new one can be told from those that were seen. */
+function listRisks(
+  context: CheckContext,
+  { drain, losses, stopped, unfinished, silent }: Risks,
+): readonly Risk[] {
+  const containersOf = (kind: string, host: HostAddress): readonly Risk[] => {
+    const listing = containersOn(context, host);
+    return listing && !listing.unlisted
+      ? listing.attached.map(({ name }) => [kind, host, name])
+      : [[kind, host]];
+  };
+  return [
+    ...losses.flatMap(({ hosts, lasts }) =>
+      hosts.flatMap((host) => containersOf(lasts === 'for-good' ? 'detached' : 'cut-off', host)),
+    ),
+    ...stopped.map(({ host, name }): Risk => ['stopped', host, name]),
+    ...Object.entries({ drained: drain?.hosts ?? [], unfinished, silent }).flatMap(([kind, hosts]) =>
+      hosts.map((host): Risk => [kind, host]),
+    ),
+  ];
+}
+
+export const questionAbout = (run: Run, context: CheckContext, steps: readonly Step[]): Question => ({
+  steps: new Map(steps.map((step) => [step.id, fingerprint(step, context)])),
+  risks: listRisks(context, risksOf(run, context, steps)),
+});
+
+/** Returns the question about this step, and about the rest of its group that can be confirmed with it. */
+function questionOf(run: Run, step: Step, context: CheckContext, checks: readonly CheckRecord[]): Question {
   const rest = stepsWithWork([step, ...restOfGroup(run, step)], context).filter(
     (member) => member !== step && canBeConfirmedEarly(member, context, step.confirmWord),
   );
   // The rest of a job goes out with the step in any case, so it is always shown.
-  const covered = new Set([step, ...restOfJob(allSteps(run), step), ...rest]);
-  return new Map([...covered].map((member) => [member.id, fingerprint(member, context)]));
-};
+  const { steps, risks } = questionAbout(run, context, [
+    ...new Set([step, ...restOfJob(allSteps(run), step), ...rest]),
+  ]);
+  const overrides = overriddenChecks(run, step, checks).map(
+    ({ check }): Risk => ['overridden', step.id, check],
+  );
+  return { steps, risks: [...risks, ...overrides] };
+}
 
 /** Builds the `ready` phase, which holds what the operator is asked to confirm, with a new confirmation id. */
 export function readyPhase(
@@ -88,13 +120,9 @@ export function readyPhase(
   const command = stepCommand(step, context);
   // A parallel step has no single host. `command` is that of its first host.
   const others = step.on === null && command !== null && { alongside: stepCommands(step, context).slice(1) };
-  const shown = shownForConfirmation(run, step, context);
-  return { phase: 'ready', since, checks, confirmationId: run.lastNumber + 1, command, ...others, shown };
+  const question = questionOf(run, step, context, checks);
+  return { phase: 'ready', since, checks, confirmationId: run.lastNumber + 1, command, ...others, question };
 }
-
-/** Whether two confirmations would cover the same. */
-export const isSameShown = (a: Fingerprints, b: Fingerprints): boolean =>
-  a.size === b.size && [...a].every(([id, shown]) => b.get(id)?.same(shown) === true);
 
 /** Returns what a person reads of a step: the changed lines of its file, or its command without the address of its host. */
 const visibleEffect = (step: Step, context: CheckContext): string =>
@@ -104,10 +132,10 @@ const visibleEffect = (step: Step, context: CheckContext): string =>
   );
 
 /**
- * Returns the steps of the later turns of a rolling change that a person may confirm along with the steps in
- * `shown`: those that do the same on their hosts. Empty until one peer has had its turn.
+ * Returns the steps of the later turns of a rolling change that a person may confirm along with those of this
+ * question: the ones that do the same on their hosts. Empty until one peer has had its turn.
  */
-export const laterTurns = (run: Run, { group }: Step, shown: Fingerprints): readonly Step[] => {
+export const laterTurns = (run: Run, { group }: Step, { steps: shown }: Question): readonly Step[] => {
   const { context, phases, at, sent } = run;
   const all = allSteps(run);
   const isOtherTurn = (step: Step) => step.group?.isTurn === true && step.group.id !== group?.id;
@@ -129,21 +157,3 @@ export const laterTurns = (run: Run, { group }: Step, shown: Fingerprints): read
     (step) => canBeConfirmedEarly(step, context) && doesSameAsShown(step),
   );
 };
-
-/** Returns `shown` with the `laterTurns` added. */
-export const withLaterTurns = (
-  run: Run,
-  step: Step,
-  shown: Fingerprints,
-  context: CheckContext,
-): Fingerprints =>
-  new Map([
-    ...shown,
-    ...laterTurns(run, step, shown).map((later) => [later.id, fingerprint(later, context)] as const),
-  ]);
-
-/** Returns the word to type for a step, if any. Whoever has just typed it to vouch for a fact doesn't type it again. */
-export const wordToType = (
-  { typedWord }: Pick<Run, 'typedWord'>,
-  { confirmWord, action }: Step,
-): string | undefined => (action.kind !== 'human' && confirmWord === typedWord ? undefined : confirmWord);
