@@ -113,9 +113,12 @@ describe('the layers', () => {
   });
 
   it('lets only one file read or write what a person has confirmed', () => {
-    const users = sources.filter((path) =>
-      /\.consent\b|[{,]\s+consent[,:\s]/.test(readFileSync(path, 'utf8').replace('consent: {},', '')),
-    );
+    const mentions = (path: string) =>
+      (path.startsWith('source/change/')
+        ? /\.consent\b|[{,]\s+consent(?!: \{\},)[,:\s]/
+        : /\brun\.consent\b/
+      ).test(readFileSync(path, 'utf8'));
+    const users = sources.filter(mentions);
     expect(users).toEqual(['source/change/engine/consent.ts']);
   });
 

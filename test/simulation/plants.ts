@@ -147,7 +147,7 @@ export const plants = {
   },
   // The stop and the start of a restart are sent one after the other.
   'two-commands': {
-    file: 'source/change/engine/job.ts',
+    file: 'source/change/engine/send.ts',
     right: '!beginsJob(first)) return { commands };',
     wrong: 'true) return { commands };',
   },

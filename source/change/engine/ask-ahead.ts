@@ -33,9 +33,10 @@ function atNextQuestion(run: Run): Run | undefined {
   const isPassedOver = step.prepares || step.autoSkipReason?.(run.saved) || isLeftOut(step, context);
   if (isPassedOver || isAlreadyDone(step, context)) return after(run, step, context, true);
   const checks = runPreconditions(step, context);
-  const open = unresolvedChecks(run, step, checks);
-  if (open.some(({ level }) => level !== 'unknown')) return undefined;
-  const willWait = open.flatMap(partsOfResult).some(({ awaited }) => awaited);
+  const open = unresolvedChecks(run, step, checks).flatMap(partsOfResult);
+  // The last reading of a host may lack what this step will ask for.
+  if (open.some(({ level, gaps }) => level === 'block' || (level === 'warn' && !gaps))) return undefined;
+  const willWait = open.some(({ awaited }) => awaited);
   if (step.action.kind === 'check-only') return willWait ? undefined : after(run, step, context, false);
   const isDecided = isConfirmed(run, step) || isAnnounced(run, step, context);
   if (isDecided || run.skipping.has(step.id) || run.sent.has(step.id)) return undefined;

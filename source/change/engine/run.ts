@@ -210,7 +210,7 @@ export type Run = {
   readonly skipping: ReadonlyMap<string, string>;
   /** The steps at which the operator went on without an application, in this session. */
   readonly waivedAt?: readonly string[];
-  /** Why the final check was repeated, in this session. See `retest.ts`. */
+  /** Why the final check was repeated, in this session. */
   readonly retests?: readonly Retest[];
   /** Whether a pause was requested while a command ran. The run pauses once that step is complete. */
   readonly pausing: boolean;

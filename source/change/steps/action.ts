@@ -64,7 +64,7 @@ export type CommandAction = {
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
-  /** Returns the hosts that wait for this step, and that a person may send its command to early. See `engine/held-hosts.ts`. */
+  /** Returns the hosts that wait for this step, and that a person may send its command to early. See `engine/detour.ts`. */
   readonly held?: (context: CheckContext) => readonly HeldHost[];
   /** Says why the command has failed in a detour, where no postcondition judges it. Null if the run may go on. */
   readonly failure?: (outcomes: readonly HostOutcome[]) => Failure | null;

@@ -8,7 +8,7 @@ import { describeJobFailure, jobHasEnded, stoppedByJob } from './job-record.ts';
 import type { Scope } from './scope.ts';
 
 // What one confirmation takes down, the host brings back by itself, as a job. Its steps stay steps of their own, each
-// with its command and its checks. `engine/job.ts` sends them.
+// with its command and its checks. `engine/send.ts` sends them.
 
 /** The steps that complete a start, and the group in which they are confirmed with it. */
 type Completion = Pick<Step, 'group'> & { readonly restore?: Step; readonly afterStart?: Step };

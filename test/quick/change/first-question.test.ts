@@ -79,7 +79,7 @@ const port = (number: number) => ({ ask: ['h1'], ports: true, portOf: () => numb
 
 const readyFor = (host: string): ProbeOptions => ({
   ready: true,
-  occasion: { change: 'c', kind: 'restart-all', hosts: [host] },
+  occasion: { id: 'c', kind: 'restart-all', turn: [host] },
 });
 
 it.each<[string, ProbeOptions, ProbeOptions, boolean]>([
@@ -103,11 +103,11 @@ it.each<[string, ProbeOptions, ProbeOptions, boolean]>([
 
 describe('a peer that only gets a new list', () => {
   it.each([
-    ['add-peer', 3, ['upgrade', 'files', 'files', '-']],
-    ['remove-peer', 2, ['ssh,applications,modules', 'files', 'files', 'files', '-']],
+    ['add-peer', 2, 3, ['upgrade', 'files', 'files', '-']],
+    ['remove-peer', 3, 2, ['ssh,applications,modules', 'files', 'files', 'files', '-']],
   ] as const)(
-    'is read whole only at both ends of %s, and has two traffic tests',
-    async (kind, index, extras) => {
+    'is read whole only at both ends of %s, and has %i traffic tests',
+    async (kind, tests, index, extras) => {
       const site = await openSite({ peers: 3 });
       const sent: Command[] = [];
       const console = openConsole('anna', {
@@ -116,13 +116,17 @@ describe('a peer that only gets a new list', () => {
           return { started: () => {}, ran: () => {}, answered: () => {} };
         },
       });
-      await run(console, { kind, target: site.configured[index] ?? '', reason: '' }, { expects: ['*'] });
+      await run(
+        console,
+        { kind, target: site.configured[index] ?? '', reason: '' },
+        { expects: ['*'], confirmsGroups: true },
+      );
       expect(
         site.hosts[1]?.commandLines.flatMap((args) =>
           args[0]?.includes('weave') && args[5]?.includes('sudo') ? (args[8] ?? []) : [],
         ),
       ).toEqual(extras);
-      expect(sent).toHaveLength(2);
+      expect(sent).toHaveLength(tests);
     },
   );
 });

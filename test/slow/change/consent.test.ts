@@ -48,12 +48,11 @@ const answers: Record<string, [string, (restart: Restart, meanwhile: () => unkno
     },
   ],
   early: [
-    'h2',
+    'h1',
     async ({ change }, meanwhile) => {
-      await confirm(change, `stop:${h1}`, { group: true });
       const { ahead } = await until(
         change,
-        (run) => run.ahead && currentStep(run.ahead)?.id === `stop:${h2}`,
+        (run) => run.ahead && currentStep(run.ahead)?.id === `stop:${h1}`,
       );
       const phase = ahead?.phases[ahead.at];
       change.send({
@@ -85,12 +84,13 @@ describe.each(Object.entries(answers))('an answer %s', (_, [id, answer]) => {
     },
   );
 
-  it.each<[string, (restart: Restart) => unknown]>([
-    ['nothing happens', () => {}],
-    ['a container has gone', ({ remove }) => remove(id)],
-    ['a job came and went', ({ start, remove }) => [start(id, 'job'), remove(id)]],
-  ])('holds if %s', async (_, happen) => {
-    const restart = await restartAll('healthy');
+  it.each<[string, ScenarioName, (restart: Restart) => unknown]>([
+    ['nothing happens', 'healthy', () => {}],
+    ['nothing happens to the applications', 'applications', () => {}],
+    ['a container has gone', 'healthy', ({ remove }) => remove(id)],
+    ['a job came and went', 'healthy', ({ start, remove }) => [start(id, 'job'), remove(id)]],
+  ])('holds if %s', async (_, scenario, happen) => {
+    const restart = await restartAll(scenario);
     await answer(restart, () => happen(restart));
     expect(await restart.outcomeOn(addressOf(id))).toBe('stopped');
   });

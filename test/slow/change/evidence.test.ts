@@ -113,7 +113,7 @@ describe('a host that leaves', () => {
   describe.each(Object.entries(cuts))('is not reset if it %s', (_, cut) => {
     it('while the question is open', async () => {
       const opened = await open('remove-peer', h2);
-      await drive(opened.change, { expects: ['*'], until: 'disable' });
+      await asked(opened.change, 'disable');
       await cut(opened);
       await confirm(opened.change, 'disable', { group: true, typed: 'h2' });
       expect(await opened.blockedBefore(reset)).toContain(`Packets of ${h2} don't reach ${h1} ${h3}.`);
@@ -121,7 +121,7 @@ describe('a host that leaves', () => {
 
     it('while it drains', async () => {
       const opened = await open('remove-peer', h2, 'h2');
-      await drive(opened.change, { expects: ['*'], until: 'disable' });
+      await asked(opened.change, 'disable');
       await confirm(opened.change, 'disable', { group: true, typed: 'h2' });
       await until(opened.change, currentDetour);
       await cut(opened);
