@@ -1,7 +1,8 @@
+import type { Millis } from '../base/time.ts';
 import { FIELD_LINE } from './probe-fields.ts';
 
 // The one rule by which a change's reading may use an earlier answer: the host itself says that the answer's stamp is the same.
-// Age never decides. `scripts/probe/reuse.sh` is the other end.
+// `scripts/probe/reuse.sh` is the other end.
 
 /** The fields of each part that a host may leave out. */
 const PARTS: ReadonlyMap<string, readonly string[]> = new Map([
@@ -14,8 +15,21 @@ const PARTS: ReadonlyMap<string, readonly string[]> = new Map([
   ['name-servers', ['name-servers']],
 ]);
 
-/** The lines that a host has last printed for each part, with their stamp. */
-export type KeptParts = ReadonlyMap<string, { readonly stamp: string; readonly lines: readonly string[] }>;
+/** The parts whose stamp can't tell every change. Only a pre-check reuses them, and only from the plan just before it. */
+const BRIEF_PARTS: ReadonlyMap<string, readonly string[]> = new Map([
+  // Each stamp has the run of Docker's daemon. The first two also have the images, and that of the trial its script.
+  ['trial', ['trial', 'client-proxy']],
+  ['image-for', ['image-for']],
+  ['openvswitch', ['openvswitch']],
+]);
+
+export const isBriefPart = (part: string): boolean => BRIEF_PARTS.has(part);
+
+/** The lines that a host has last printed for each part, with their stamp and the start of their reading. */
+export type KeptParts = ReadonlyMap<
+  string,
+  { readonly at: Millis; readonly stamp: string; readonly lines: readonly string[] }
+>;
 
 /** Returns the value of the probe's `$known_stamps`. */
 export const formatStamps = (kept: KeptParts): string =>
@@ -25,13 +39,13 @@ const STAMP_LINE = /^= stamp ([a-z-]+):([\w-]{1,200})$/gm;
 const REUSE_LINES = /^= (?:stamp .*|reused (.*))\n/gm;
 
 /** Returns the parts that the probe has printed whole. */
-export function stampedParts(stdout: string): KeptParts {
+export function stampedParts(stdout: string, at: Millis): KeptParts {
   const linesOf = (fields: readonly string[]) =>
     stdout.split('\n').filter((line) => fields.includes(FIELD_LINE.exec(line)?.[2] ?? ''));
   return new Map(
     [...stdout.matchAll(STAMP_LINE)].flatMap(([, part = '', stamp = '']) => {
-      const fields = PARTS.get(part);
-      return fields ? [[part, { stamp, lines: linesOf(fields) }] as const] : [];
+      const fields = PARTS.get(part) ?? BRIEF_PARTS.get(part);
+      return fields ? [[part, { at, stamp, lines: linesOf(fields) }] as const] : [];
     }),
   );
 }

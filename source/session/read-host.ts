@@ -4,6 +4,8 @@ import { clean, cleanLines } from '../base/text/clean.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import type { Clock, Millis } from '../base/time.ts';
 import type { StepReading } from '../change/checks/check.ts';
+import { serves } from '../change/checks/evidence.ts';
+import { maxReadingAge } from '../change/engine/evidence.ts';
 import type { Procedure, ReadPosition } from '../change/procedure.ts';
 import { requireHost } from '../change/steps/step.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
@@ -14,7 +16,13 @@ import type { HostFacts } from '../host/host-facts.ts';
 import { currentReading, type HostReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostFacts, readProbeClock } from '../host/read-host-facts.ts';
-import { formatStamps, type KeptParts, stampedParts, withReusedParts } from '../host/reused-facts.ts';
+import {
+  formatStamps,
+  isBriefPart,
+  type KeptParts,
+  stampedParts,
+  withReusedParts,
+} from '../host/reused-facts.ts';
 import type { RemoteShell } from '../ports.ts';
 import { type Command, type Outcome, succeeded } from '../remote/command.ts';
 import { isBorrowing, readLogCommand } from '../remote/read-host.ts';
@@ -25,15 +33,22 @@ import type { LogLines } from './model.ts';
 const memoryOf = memoize((_: RemoteShell): { kept: KeptParts } => ({ kept: new Map() }));
 
 /** Runs the probe, which may leave out what has not changed, and returns its whole output. */
-async function runProbe(shell: RemoteShell, command: Command<'reads'>): Promise<Outcome> {
+async function runProbe(
+  shell: RemoteShell,
+  command: Command<'reads'>,
+  now: Millis,
+  since: Millis,
+): Promise<Outcome> {
   const memory = memoryOf(shell);
   // Another reading may end meanwhile, so the output is completed from what this one was told.
-  const { kept } = memory;
+  const kept = new Map(
+    [...memory.kept].filter(([name, part]) => !isBriefPart(name) || serves(part, { since })),
+  );
   const variables = { ...command.variables, known_stamps: formatStamps(kept) };
   const told = kept.size > 0 ? { ...command, variables } : command;
   const outcome = await shell.read(told, { maxBytes: MAX_HOST_BYTES });
   if (outcome.kind !== 'exited') return outcome;
-  memory.kept = new Map([...memory.kept, ...stampedParts(outcome.stdout)]);
+  memory.kept = new Map([...memory.kept, ...stampedParts(outcome.stdout, now)]);
   return { ...outcome, stdout: withReusedParts(outcome.stdout, kept) };
 }
 
@@ -41,6 +56,8 @@ type ReadOptions = {
   /** An output parameter: `raw.facts` is set to the script's unparsed output, for a snapshot. */
   readonly raw?: { facts: string };
   readonly parse?: typeof readHostFacts;
+  /** Set for a pre-check, which may use what a plan has read of Docker and the kernel from then on. */
+  readonly planSince?: Millis;
 };
 
 /**
@@ -53,9 +70,9 @@ export const readHost = async (
   peer: HostConfig,
   command: Command<'reads'>,
   clock: Clock,
-  { raw, parse = readHostFacts }: ReadOptions = {},
+  { raw, parse = readHostFacts, planSince = Number.POSITIVE_INFINITY }: ReadOptions = {},
 ): Promise<HostReading> => {
-  const outcome = await runProbe(shell, command);
+  const outcome = await runProbe(shell, command, clock.now(), planSince);
   const wallTimeAtEnd = clock.wall();
   const at = clock.now();
   const problem = (kind: ConnectionProblem['kind'], text: string): HostReading => ({
@@ -95,11 +112,12 @@ export const readHostAsRoot = async (
   peer: HostConfig,
   command: Command<'reads'>,
   clock: Clock,
+  options?: ReadOptions,
 ): Promise<HostReading> => {
-  const first = await readHost(shell, peer, command, clock);
+  const first = await readHost(shell, peer, command, clock, options);
   if (first.kind !== 'facts' || first.facts.isSudoLimited || !wantsPassword(first.facts.sudoRefusal ?? ''))
     return first;
-  const second = await readHost(shell, peer, { ...command, privileged: true }, clock);
+  const second = await readHost(shell, peer, { ...command, privileged: true }, clock, options);
   if (second.kind === 'facts') return second;
   const { sudoSaid } = second.why;
   return sudoSaid ? { ...first, facts: { ...first.facts, sudoRefusal: sudoSaid } } : first;
@@ -115,7 +133,8 @@ export const createHostReader =
     const peer = requireHost(procedure.hosts, host);
     const startedAt = clock.now();
     const command = procedure.readHost(host, position);
-    const reading = await readHostAsRoot(shellOf(host), peer, command, clock);
+    const planSince = position?.isStarted && position.at === 0 ? startedAt - maxReadingAge : undefined;
+    const reading = await readHostAsRoot(shellOf(host), peer, command, clock, { planSince });
     return { ...reading, at: startedAt, options: procedure.readOptions(host, position) };
   };
 

@@ -54,10 +54,13 @@ emit_image_architectures() {
   # Keep weave's images, except those with the tag `<none>`.
   own_images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
   if [ -z "$own_images" ]; then emit image-for ''; return; fi
+  stamp_images
+  reuse image-for "$stamp" && return
   set --
   for word in $own_images; do case $word in */*) set -- "$@" "$word" ;; esac; done
   answer=$(ask_docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' "$@") || return
   emit image-for "$answer"
+  emit_stamp image-for "$stamp"
 }
 
 # Sets $stamp by the files from which apt takes its answer, or to nothing if the packages are elsewhere.

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { formatStamps, stampedParts, withReusedParts } from '../../../source/host/reused-facts.ts';
 
 const VERSION = '= docker 28.5.2 1.24 1.51\n';
-const kept = stampedParts(`= uid 0\n${VERSION}= stamp docker-version:boot-7\n= routes-known yes\n`);
+const kept = stampedParts(`= uid 0\n${VERSION}= stamp docker-version:boot-7\n= routes-known yes\n`, 0);
 
 it('tells the host the stamp of what it has printed whole', () =>
   expect(formatStamps(kept)).toBe('docker-version:boot-7'));
@@ -23,4 +23,4 @@ it.each([
   ['has an empty stamp', '= stamp docker-version:\n'],
   ['has a stamp that is more than a word', "= stamp docker-version:a'; reboot\n"],
   ['has the stamp of an unknown part', '= stamp firewall:1\n'],
-])('keeps no answer that %s', (_, stamp) => expect(stampedParts(VERSION + stamp).size).toBe(0));
+])('keeps no answer that %s', (_, stamp) => expect(stampedParts(VERSION + stamp, 0).size).toBe(0));

@@ -18,7 +18,8 @@ const ANSWERS = {
   daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=7',
   version: '28.5.2 1.24 1.51',
   architecture: 'amd64',
-  images: 'site/weave:2.9.0 aaaaaaaaaaaa',
+  images: 'site/weave:2.9.0 aaaaaaaaaaaa\nsite/weaveexec:2.9.0 bbbbbbbbbbbb',
+  'trial-code': '0',
   image: 'amd64 site/weave:2.9.0',
   listing: listed('111111111111'),
   servers: '111111111111 172.17.0.1,',
@@ -43,7 +44,7 @@ function openHost() {
     case "$*" in
       version*Arch*) answer architecture ;;
       version*) answer version ;;
-      'image inspect'*) cat {}/image ;;
+      'image inspect'*) echo image >>{}/tried; cat {}/image ;;
       *HostConfig.Dns*) answer servers ;;
       images*) cat {}/images ;;
       ps*) cat {}/listing ;;
@@ -52,6 +53,9 @@ function openHost() {
       inspect*) echo '{"Status":"running","Running":true} {"Name":"no"}' ;;
     esac`,
     ip: `[ "$*" != '-o link show' ] || echo '9: vethwleeeeeee@if8: <UP> mtu 1376 master weave state UP'`,
+    id: 'echo 0',
+    curl: ':',
+    modprobe: 'echo module >>{}/tried',
     'apt-cache': 'echo policy >>{}/asked; grep . {}/policy',
   });
   onTestFinished(host.remove);
@@ -60,7 +64,13 @@ function openHost() {
   };
   change(ANSWERS);
   host.write('proc/1/cgroup', '0::/init.scope\n');
+  host.write(
+    'weave',
+    `#!/bin/sh\nSCRIPT_VERSION="2.9.0"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-site}\necho trial >>${host.folder}/tried\nexit $(cat ${host.folder}/trial-code)\n`,
+    0o755,
+  );
   const peer = inventoryPeer({
+    weave: join(host.folder, 'weave'),
     stateDir: join(host.folder, 'state'),
     bootIdFile: join(host.folder, 'boot-id'),
   });
@@ -75,7 +85,17 @@ function openHost() {
     const asked = [...new Set(readFileSync(log, 'utf8').match(/\w+/g))].toSorted();
     return { asked, seen: reusable(reading.facts) };
   };
-  return { change, read };
+  /** Reads with a trial, and returns what was tried anew. With `planSince`, it reads as a pre-check does. */
+  const readTried = async (planSince?: number) => {
+    const log = host.write('tried', '');
+    const command = readHostCommand(peer, 's', { upgrade: true, starts: true, trial: true });
+    const reading = await readHost(shell, peer, command, systemClock, { planSince });
+    if (reading.kind !== 'facts') throw new Error(reading.why.text);
+    const { trial, openvswitch } = reading.facts;
+    const tried = [...new Set(readFileSync(log, 'utf8').match(/\w+/g))].toSorted();
+    return { tried, seen: [knownValue(trial)?.kind, knownValue(openvswitch), reusable(reading.facts).image] };
+  };
+  return { change, read, readTried };
 }
 
 const reusable = ({ docker, upgrade, containers, dockerUpdate }: HostFacts) => ({
@@ -177,4 +197,36 @@ describe('the reading under the lock', needs('Linux'), () => {
       expect(await read('change')).toEqual({ asked: [question], seen: FIRST });
     },
   );
+});
+
+describe('the pre-check', needs('Linux'), () => {
+  const ALL = ['image', 'module', 'trial'];
+  const seen = ['passed', true, 'amd64'];
+
+  it.each<[string, Answers, readonly string[]]>([
+    ['nothing has changed', {}, []],
+    ['Docker has restarted', { daemon: 'ActiveState=active\nExecMainStartTimestampMonotonic=8' }, ALL],
+    ['the host has rebooted', { 'boot-id': 'b2' }, ALL],
+    ['an image was replaced', { images: ANSWERS.images.replace('bbbb', 'cccc') }, ['image', 'trial']],
+  ])("tries again only what the plan's result can't stand for, if %s", async (_, answers, tried) => {
+    const { change, readTried } = openHost();
+    expect(await readTried()).toEqual({ tried: ALL, seen });
+    change(answers);
+    expect(await readTried(0)).toEqual({ tried, seen });
+  });
+
+  it('repeats a trial that has failed, even after one that has passed', async () => {
+    const { change, readTried } = openHost();
+    await readTried();
+    change({ 'trial-code': '1' });
+    await readTried();
+    change({ 'trial-code': '0' });
+    expect(await readTried(0)).toEqual({ tried: ['trial'], seen });
+  });
+
+  it('takes nothing from an old plan, and lends nothing to a later step', async () => {
+    const { readTried } = openHost();
+    await readTried();
+    expect([(await readTried(systemClock.now())).tried, (await readTried()).tried]).toEqual([ALL, ALL]);
+  });
 });

@@ -57,10 +57,13 @@ emit_weave_trial() {
   fi
   control=
   if is_running && ask_router /status >/dev/null; then control=$value; fi
-  if [ -n "$control" ]; then emit_trial_of status & fi
-  emit_trial_of docker-bridge-ip
-  emit_client_proxy
-  wait
+  stamp_images "$state $control $settings $($sudo stat -L -c %i-%Z -- "$weave")"
+  reuse trial "$stamp" && return
+  tried=$(if [ -n "$control" ]; then emit_trial_of status & fi; emit_trial_of docker-bridge-ip; emit_client_proxy; wait)
+  printf '%s\n' "$tried"
+  # Somebody may mend a failure at any moment, so its stamp matches none.
+  case $tried in *'= trial status '[!0]*) stamp=failed ;; *'= trial docker-bridge-ip 0'*) ;; *) stamp=failed ;; esac
+  emit_stamp trial "$stamp"
 }
 
 # Writes a small file beside each of $writes, or in the nearest folder above it. A wildcard of systemd skips its name.
