@@ -51,6 +51,12 @@ export const plants = {
       wrong: 'return null;',
     },
   },
+  // A removal takes the list from a member, in place of the host that leaves.
+  'member-retired': {
+    file: 'source/change/procedures/remove.ts',
+    right: 'tidyUp(forgetSteps(plan, saved), retireFilesSteps(plan, saved))',
+    wrong: 'tidyUp(forgetSteps(plan, saved), retireFilesSteps({ ...plan, target: plan.others[0] }, saved))',
+  },
   // The header overlooks the symptom of a missing link, and waits for its cause.
   'green-header': {
     file: 'source/findings/index.ts',

@@ -50,6 +50,7 @@ const searches: Record<
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
   'short-list': ['peers-kept', 44],
+  'member-retired': ['peers-kept', 8],
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
   'units-stay-down': ['units-back', 10],
