@@ -148,8 +148,6 @@ export type Setup = {
   // The fields below are read only for a change.
   /** The backups and drafts that changes have left beside the unit and its files. */
   readonly backups?: readonly string[];
-  /** Where the unit and its files are stored, by their paths with symbolic links resolved. */
-  readonly origins?: ReadonlyMap<string, FileOrigin>;
   /** The path of the unit with symbolic links resolved. */
   readonly unitTarget?: string;
   /** Drop-ins, and the files of systemd and the backups that the change asked for. */
@@ -198,6 +196,8 @@ type SetupFacts = {
   readonly setup?: Setup;
   /** Read only for a change. */
   readonly unitFile: UnitFile;
+  /** Where the unit and its files are stored, by their paths with symbolic links resolved. Read only for a change. */
+  readonly origins?: ReadonlyMap<string, FileOrigin>;
 };
 
 /** What the probe adds to explain the facts, and its answers about single addresses. Their absence proves nothing. */

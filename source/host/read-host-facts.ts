@@ -15,7 +15,7 @@ import {
 } from './probe-fields.ts';
 import { readDetails } from './read-details.ts';
 import { PACE_LINE } from './slowness.ts';
-import { readSetup, selectListFile } from './startup/read-setup.ts';
+import { readOrigins, readSetup, selectListFile } from './startup/read-setup.ts';
 import { launchPeers } from './startup/startup.ts';
 
 // Parses the output of the probe, which prints `= FIELD VALUE` lines. `clean(text, n)` makes a text from the host safe
@@ -73,6 +73,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     ...readAccount(fields),
     ...readDeclaredFacts(fields),
     ...readDetails(fields),
+    ...readOrigins(fields),
     unit: readUnit(fields),
     unitFile: readUnitFile(fields),
     file: {

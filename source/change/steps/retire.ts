@@ -1,5 +1,5 @@
 import { listHosts, listNames } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
 import { fileItems } from '../../host/files/environment-file.ts';
@@ -14,6 +14,8 @@ import {
   filesWithOwnBackups,
   isBackupOf,
   isSameFile,
+  lacksOrigin,
+  mayBeMounted,
   type StoredFile,
   storedFiles,
 } from '../../host/startup/stored-files.ts';
@@ -48,23 +50,40 @@ type Retirement = Pick<TargetedInput, 'id' | 'target' | 'others' | 'newHosts'>;
 const membersOf = ({ others, newHosts }: Retirement) => [...new Set(hostAddresses([...others, ...newHosts]))];
 
 /** The pre-check decides which files are shared. After an edit, a network file system shows hosts different versions. */
-const state = defineState({ sharedFiles: listField('shared-files') });
+const state = defineState({
+  /** The files that a member reads, or may read. They stay as they are. */
+  sharedFiles: listField('shared-files'),
+  /** Those of them that have peers or the password, and that a member was seen to read. */
+  keptFiles: listField('kept-files'),
+  /** The others that have peers or the password. */
+  keptInDoubt: listField('kept-in-doubt'),
+});
 
-/** Returns the members that read a file of the leaving host. One that can't be read may read any mounted file. */
-const readersOf = (plan: Retirement, file: StoredFile, context: CheckContext): readonly HostAddress[] =>
-  membersOf(plan).filter((id) => {
+/** Returns the members that read a file of the leaving host, and those of which that is unknown. */
+function readersOf(plan: Retirement, file: StoredFile, context: CheckContext) {
+  const reads = (id: HostAddress): boolean | null => {
     const { facts } = lookUpHost(context, id);
-    return facts ? storedFiles(facts).some((other) => isSameFile(file, other)) : file.origin?.isMounted;
-  });
+    if (!facts) return mayBeMounted(file) ? null : false;
+    const answers = storedFiles(facts).map((other) => isSameFile(file, other));
+    return answers.includes(true) || (answers.includes(null) ? null : false);
+  };
+  const members = Map.groupBy(membersOf(plan), reads);
+  const [seen = [], possible = []] = [members.get(true), members.get(null)];
+  return { seen, possible, hasAny: seen.length + possible.length > 0 };
+}
 
-const isShared = ({ name, origin }: StoredFile, { saved }: CheckContext): boolean =>
-  state.read(saved).sharedFiles?.includes(name) ?? origin?.isMounted === true;
+/** Null if the pre-check has saved nothing, and the host doesn't say where the file is stored. */
+const isShared = (file: StoredFile, { saved }: CheckContext): boolean | null =>
+  state.read(saved).sharedFiles?.includes(file.name) ?? (lacksOrigin(file) ? null : mayBeMounted(file));
 
-/** Says which files the removed host keeps as they are; undefined if it shares none. */
+/** Says in which files the removed host keeps peers or the password; undefined if in none. */
 export function describeSharedFiles(saved: SavedState): string | undefined {
-  const { sharedFiles = [] } = state.read(saved);
-  if (sharedFiles.length === 0) return undefined;
-  return `The removed host can still read any peers and password in ${listNames(sharedFiles.map(displayPath))}, which it shares with the members.`;
+  const { keptFiles = [], keptInDoubt = [] } = state.read(saved);
+  const clause = (names: readonly string[], verb: string) =>
+    names.length > 0 ? `${listNames(names.map(displayPath))}, which it ${verb} with the members` : [];
+  const places = [clause(keptFiles, 'shares'), clause(keptInDoubt, 'may share')].flat();
+  if (places.length === 0) return undefined;
+  return `The removed host can still read any peers and password in ${places.join(', and in ')}.`;
 }
 
 /** Returns the passwords to look for. A member still has the one that an earlier edit has taken from the host. */
@@ -83,28 +102,43 @@ function retire(plan: Retirement, facts: HostFacts, name: string, context: Check
   return { mode: file.mode, text, retired: retiredText(facts, text, passwordsOf(plan, context)) };
 }
 
+/** Whether a file of the leaving host has peers or the password. */
+function needsEdit(plan: Retirement, facts: HostFacts, { name }: StoredFile, context: CheckContext): boolean {
+  const file = retire(plan, facts, name, context);
+  return file !== null && file.text !== file.retired;
+}
+
+/** Says why a file that members read, or may read, stays as it is, and what helps. */
+function describeSharing(plan: Retirement, file: StoredFile, context: CheckContext): Message {
+  const [host, path] = [hostRef(plan.target.address), displayPath(file.name)];
+  const { seen, possible } = readersOf(plan, file, context);
+  const kept = 'so that file keeps its peers and any password';
+  const advice = file.origin?.isMounted
+    ? msg`Afterwards, take it away from ${host} alone, by deleting its link or its mount.`
+    : msg`It is stored on ${host}, so move it before you turn that host off.`;
+  if (seen.length > 0) return msg`${host} shares ${path} with ${listHosts(seen)}, ${kept}. ${advice}`;
+  const silent = lacksOrigin(file)
+    ? [plan.target.address]
+    : possible.filter((id) => lookUpHost(context, id).facts !== null);
+  const sharing = msg`${host} may share ${path} with ${listHosts(possible)}`;
+  if (silent.length === 0) return msg`${sharing}, which can't be read, ${kept}. ${advice}`;
+  return msg`${sharing}, ${kept}. On ${listHosts(silent)}, stat and awk did not tell where it is stored. Make them work there and begin again, or edit the file afterwards if only ${host} reads it.`;
+}
+
+const deleteOrChange = msg`Delete it there afterwards, or change it: ${consoleCommand('password')}.`;
+
 /** Says that a file keeps the list of peers or the password, and why. */
 function keptIssue(plan: Retirement, facts: HostFacts, file: StoredFile, context: CheckContext): CheckIssue {
+  if (needsEdit(plan, facts, file, context) && readersOf(plan, file, context).hasAny)
+    return warn(describeSharing(plan, file, context));
   const [host, path] = [hostRef(plan.target.address), displayPath(file.name)];
-  const { text, retired = '' } = retire(plan, facts, file.name, context) ?? {};
-  const readers = readersOf(plan, file, context);
-  if (text !== undefined && text !== retired && readers.length > 0) {
-    const seen = readers.filter((id) => lookUpHost(context, id).facts !== null);
-    const sharing =
-      seen.length > 0
-        ? msg`${host} shares ${path} with ${listHosts(seen)}`
-        : msg`${host} may share ${path} with ${listHosts(readers)}, which can't be read`;
-    const advice = file.origin?.isMounted
-      ? msg`Afterwards, take it away from ${host} alone, by deleting its link or its mount.`
-      : msg`It is stored on ${host}, so move it before you turn that host off.`;
-    return warn(msg`${sharing}, so that file keeps its peers and any password. ${advice}`);
-  }
+  const { retired = '' } = retire(plan, facts, file.name, context) ?? {};
   const names = fileItems(retired).flatMap(
     (item) => (hasPassword(item.text, passwordsOf(plan, context)) && item.name) || [],
   );
   if (names.length === 0) return null;
   return warn(
-    msg`${path} on ${host} also has weave's password in ${listNames(names)}, which this change leaves alone. Delete it there afterwards, or change it: ${consoleCommand('password')}.`,
+    msg`${path} on ${host} also has weave's password in ${listNames(names)}, which this change leaves alone. ${deleteOrChange}`,
   );
 }
 
@@ -115,7 +149,7 @@ function foreignPasswordIssue(id: HostAddress, context: CheckContext): CheckIssu
   const password = nextPassword(facts);
   if (password && password !== REDACTED && !/^(?:\$\(|`)/.test(password)) return null;
   return warn(
-    msg`${hostRef(id)} gets its password from a place that this change leaves alone. Delete it there afterwards, or change it: ${consoleCommand('password')}.`,
+    msg`${hostRef(id)} gets its password from a place that this change leaves alone. ${deleteOrChange}`,
   );
 }
 
@@ -139,10 +173,20 @@ export function beforeRetiring(
   );
   const save = (context: CheckContext): SavedState => {
     const { facts } = lookUpHost(context, id);
-    const files = facts ? storedFiles(facts) : [];
-    const shared = files.filter((file) => readersOf(plan, file, context).length > 0);
-    const isAllOwn = shared.length === 0 && !files.some(({ origin }) => origin?.isMounted);
-    return isAllOwn ? {} : state.write({ sharedFiles: shared.map(({ name }) => name) });
+    if (!facts) return {};
+    const files = storedFiles(facts);
+    const shared = files.filter((file) => readersOf(plan, file, context).hasAny);
+    if (shared.length === 0 && !files.some(mayBeMounted)) return {};
+    const kept = Map.groupBy(
+      shared.filter((file) => needsEdit(plan, facts, file, context)),
+      (file) => readersOf(plan, file, context).seen.length > 0,
+    );
+    const namesOf = (some: readonly StoredFile[] = []) => some.map(({ name }) => name);
+    return state.write({
+      sharedFiles: namesOf(shared),
+      keptFiles: namesOf(kept.get(true)),
+      keptInDoubt: namesOf(kept.get(false)),
+    });
   };
   return alsoSaving(alsoChecking(preCheck, [onlyInPlan({ ...check, isQuiet: true })]), save);
 }
@@ -160,7 +204,9 @@ function editsOf(plan: Retirement): readonly Edit[] {
     const name = path === null ? facts?.unitFile.path : findFile(facts, path)?.name;
     const file = facts && name !== undefined && retire(plan, facts, name, context);
     if (!file) return null;
-    const stays = storedFiles(facts).some((stored) => stored.name === name && isShared(stored, context));
+    const stored = storedFiles(facts).find((one) => one.name === name);
+    const stays = stored !== undefined && isShared(stored, context);
+    if (stays === null && file.text !== file.retired) return null;
     return { path, mode: file.mode, text: stays ? file.text : file.retired };
   };
   const ofEnvironment = (path: string) =>
@@ -190,7 +236,7 @@ function editIssue(id: string, { action, diff }: Edit, context: CheckContext): C
 }
 
 const ownFiles = (facts: HostFacts, context: CheckContext) =>
-  filesWithOwnBackups(facts, (file) => isShared(file, context));
+  filesWithOwnBackups(facts, (file) => isShared(file, context) !== false);
 
 /** Returns the steps after which a removed host can't rejoin by a manual start, and has no copy of the password. */
 export function retireFilesSteps(plan: Retirement, saved: SavedState): readonly Step[] {

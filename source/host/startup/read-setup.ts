@@ -143,6 +143,10 @@ const parseOrigin = (line: string): readonly (readonly [string, FileOrigin])[] =
   return path ? [[cleanName(path), { isMounted: place === 'mounted', inode, changedAt }]] : [];
 };
 
+/** Parses where the files are stored. A file that is left out is not thereby the host's own. */
+export const readOrigins = (fields: ProbeFields): Pick<HostFacts, 'origins'> =>
+  fields.first('file-origin') ? { origins: new Map(fields.all('file-origin').flatMap(parseOrigin)) } : {};
+
 const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
 /**
@@ -188,7 +192,6 @@ export const readSetup = (
     ...(fields.first('open-file') && { openFiles: texts('open-file') }),
     ...(fields.first('open-backup') && { openBackups: texts('open-backup') }),
     ...(fields.first('backup') && { backups: texts('backup') }),
-    ...(fields.first('file-origin') && { origins: new Map(fields.all('file-origin').flatMap(parseOrigin)) }),
     ...(fields.first('unit-target') && { unitTarget: text('unit-target') }),
     unitFiles: filesOfKind('unit'),
     // `yes NAME` or `no NAME` tells whether a path or unit that the change asked about exists.

@@ -14,23 +14,30 @@ export type StoredFile = {
 
 /** Returns the environment files, the unit and the drop-ins of a host, also those that are missing. */
 export function storedFiles(facts: HostFacts): readonly StoredFile[] {
-  const { unitFile, setup } = facts;
+  const { unitFile, setup, origins } = facts;
   const unit = { name: unitFile.path, path: setup?.unitTarget ?? unitFile.path, digest: unitFile.digest };
   const dropIns = setup?.unitFiles.filter(({ name }) => setup.dropIns.includes(name)) ?? [];
   return [...environmentFiles(facts), unit, ...dropIns].flatMap(({ name, path, digest }) =>
-    path === '' ? [] : { name, path, digest, origin: setup?.origins?.get(path) },
+    path === '' ? [] : { name, path, digest, origin: origins?.get(path) },
   );
 }
 
+/** Whether a file was read, and its host could not say where it is stored. */
+export const lacksOrigin = ({ digest, origin }: StoredFile): boolean => digest !== null && !origin;
+
+/** Whether a file may lie outside its host's own root file system. */
+export const mayBeMounted = (file: StoredFile): boolean => file.origin?.isMounted ?? lacksOrigin(file);
+
 /**
- * Whether two hosts read one and the same file. Clones of an image agree in all that `stat` says, so one of the hosts
- * must have mounted it. Some network file systems number the inodes anew on each host.
+ * Whether two hosts read one and the same file; null if that is unknown. Clones of an image agree in all that `stat`
+ * says, so one of the hosts must have mounted it. Some network file systems number the inodes anew on each host.
  */
-export function isSameFile(one: StoredFile, other: StoredFile): boolean {
+export function isSameFile(one: StoredFile, other: StoredFile): boolean | null {
   const [a, b] = [one.origin, other.origin];
-  if (!a || !b || !(a.isMounted || b.isMounted)) return false;
+  if (one.digest !== other.digest) return false;
+  if (!a || !b) return one.digest === null ? false : null;
   return (
-    one.digest === other.digest &&
+    (a.isMounted || b.isMounted) &&
     a.changedAt === b.changedAt &&
     (a.inode === b.inode || one.path === other.path)
   );
@@ -56,7 +63,7 @@ export function filesWithOwnBackups(
 ): readonly string[] {
   const files = storedFiles(facts);
   const reachable = files
-    .filter((file) => isShared(file) || file.origin?.isMounted)
+    .filter((file) => isShared(file) || mayBeMounted(file))
     .map(({ path }) => folderOf(path));
   const gone = (facts.setup?.backups ?? [])
     .filter(

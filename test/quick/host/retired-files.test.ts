@@ -99,6 +99,7 @@ describe('two hosts read the same file', () => {
     ...more,
   });
   const own = file({ isMounted: false }, { path: '/srv/export/weave.env' });
+  const unplaced = file({}, { origin: undefined });
   it.each([
     ['both have mounted it', file({}), file({}), true],
     ['one exports it to the other', own, file({}), true],
@@ -112,6 +113,10 @@ describe('two hosts read the same file', () => {
       false,
     ],
     ['their content differs', file({}), file({}, { digest: 'b' }), false],
+    ['the first does not say where it is stored', unplaced, own, null],
+    ['the second does not say so', own, unplaced, null],
+    ['one does not say so, and their content differs', unplaced, file({}, { digest: 'b' }), false],
+    ['both lack it', { ...unplaced, digest: null }, { ...unplaced, digest: null }, false],
   ])('or not, if %s', (_, one, other, isSame) => {
     expect(isSameFile(one, other)).toBe(isSame);
   });

@@ -93,6 +93,9 @@ const withoutPassword = (file: string, salt: string): string => {
   );
 };
 
+/** No simulated host shares a file. */
+const origin = (path: string): string => is('file-origin', `own 1 1.0 ${path}`);
+
 /** What a change reads of a file. */
 const wholeFile = ({ files }: Machine, path: string): string => {
   const file = files.read(path);
@@ -102,7 +105,8 @@ const wholeFile = ({ files }: Machine, path: string): string => {
     out +
     is('file-mode', `${modeOf(files, path)}`) +
     is('file-digest', sha256(file)) +
-    is('file-content', `${file}.`)
+    is('file-content', `${file}.`) +
+    origin(path)
   );
 };
 
@@ -129,6 +133,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
     out +=
       is('unit-path', files.path(hostPaths.unit)) +
       is('unit-mode', '644') +
+      origin(files.path(hostPaths.unit)) +
       is('unit-file-digest', sha256(unit)) +
       is('unit-content', `${unit}.`);
   const startupFiles = [...(unit === null ? [] : [hostPaths.unit]), hostPaths.environmentFile];

@@ -181,6 +181,9 @@ export const factsOf = (name: string, given: Partial<HostFacts> = {}): HostFacts
   routes: known(['10.77.0.0/24', '172.17.0.0/16']),
   file: memberFile,
   unitFile: unitFileOf(),
+  origins: new Map(
+    [memberFile, unitFileOf()].map(({ path }) => [path, { isMounted: false, inode: '1', changedAt: '1.0' }]),
+  ),
   resolves: new Map(six.map((id) => [id, true])),
   reaches: new Map(six.map((id) => [id, id === host('h6') ? 'refused' : 'open'])),
   ...pathFacts(openPath(1400)),

@@ -164,11 +164,35 @@ describe('a file that the members read too', () => {
     const { attempt, machine, findings, shared } = await share(path, password);
     const removal = await attempt(remove);
     expect(flat(removal)).toContain(`warning: h3 shares ${path} with h1 h2`);
-    expect(JSON.stringify(removal.log)).toContain(`can still read any peers and password in ${path}`);
+    expect(JSON.stringify(removal.log)).toContain(`any peers and password in ${path}, which it shares with`);
     expect(readFileSync(shared, 'utf8')).toContain(PASSWORD);
     expect([existsSync(`${shared}.weave-console-old`), machine(h3).enabled]).toEqual([true, false]);
     expect(machine(h1).files.read(FILE)).toContain(`"${h1} ${h2}"`);
     expect(await findings()).not.toContainEqual(expect.objectContaining({ severity: 'critical' }));
+  });
+
+  it.each([
+    ['the leaving host', h3, 'h3 may share /etc/sysconfig/weave with h1 h2', 'On h3'],
+    ['a member', h1, 'h3 may share /etc/sysconfig/weave with h1', 'On h1'],
+  ])('may be any file of which %s does not say where it is stored', async (_, host, doubt, where) => {
+    const { attempt, plan, machine } = await siteWith({ ...guide, password: 'file' });
+    replaceStat(machine(host), '*%z*) exit 1');
+    const before = machine(h3).files.read(FILE);
+    expect(flat(await plan(remove))).toContain(
+      `warning: ${doubt}, so that file keeps its peers and any password. ${where}, stat and awk did not tell`,
+    );
+    const removal = await attempt(remove);
+    expect(JSON.stringify(removal.log)).toContain(
+      `password in ${FILE}, which it may share with the members.`,
+    );
+    expect([machine(h3).files.read(FILE), machine(h3).enabled]).toEqual([before, false]);
+  });
+
+  it('is not named if it has neither peers nor a password', async () => {
+    const { attempt, machine } = await share(UNIT, 'file');
+    const removal = await attempt(remove);
+    expect(`${flat(removal)} ${JSON.stringify(removal.log)}`).not.toMatch(/h3 shares|can still read/);
+    expect(withPassword(machine(h3))).toEqual([]);
   });
 
   it('is cleaned by the removal of the last peer', async () => {
@@ -193,12 +217,16 @@ it('sync leaves a host the variables of its other programs, which are no differe
   expect(await findings()).toEqual([]);
 });
 
-/** Gives the weave script an SELinux label by a stand-in for stat, since only some file systems take one. */
-function labelScript({ files }: Machine, type: string, enforce = '1'): void {
-  files.write('sys/fs/selinux/enforce', enforce);
-  const stat = `case "$*" in *%C*/weave) echo system_u:object_r:${type}:s0 ;; *) exec /usr/bin/stat "$@" ;; esac`;
+/** Gives a host a stand-in for stat, with one more branch of a `case` over its arguments. */
+function replaceStat({ files }: Machine, branch: string): void {
   files.remove('bin/stat');
-  files.write('bin/stat', `#!/bin/sh\n${stat}\n`, 0o755);
+  files.write('bin/stat', `#!/bin/sh\ncase "$*" in ${branch} ;; *) exec /usr/bin/stat "$@" ;; esac\n`, 0o755);
+}
+
+/** Gives the weave script an SELinux label by a stand-in for stat, since only some file systems take one. */
+function labelScript(machine: Machine, type: string, enforce = '1'): void {
+  machine.files.write('sys/fs/selinux/enforce', enforce);
+  replaceStat(machine, `*%C*/weave) echo system_u:object_r:${type}:s0`);
 }
 
 describe('the result of a change', () => {

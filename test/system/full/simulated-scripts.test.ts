@@ -51,7 +51,6 @@ import { inventoryAt } from '../../support/change/change-console.ts';
 
 /** What depends on the time, the account or the machine that runs the test. */
 const LOCAL = [
-  'origins',
   'unitTarget',
   'at',
   'clock',
@@ -143,6 +142,8 @@ const changeTour = async (by: 'script' | 'model') => {
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
     if (key === 'parts' && Array.isArray(value)) return value.map(({ step, end }) => [step, end?.code]);
     if (key === 'hooks' && Array.isArray(value)) return value.map(({ digest, ...hook }) => hook);
+    if (key === 'origins' && value instanceof Map)
+      return [...value].map(([path, { isMounted }]) => `${path} ${isMounted}`).sort();
     if (key === 'changedAt') return value !== 0;
     if (key === 'rulesDigest') return value !== undefined;
     if (value instanceof Secret) return value.reveal();

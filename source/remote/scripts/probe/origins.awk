@@ -19,6 +19,8 @@ BEGIN {
     type_of[point] = $1
   }
   own = mount_of(root "/")
+  # Without the mounts, nothing is known. A simulated host has none, and may run where there is no /proc.
+  if (own == "" && root == "") exit
   is_local = type_of[own] !~ /^(nfs|cifs|smb|ceph|9p|virtiofs|fuse|gfs|ocfs|lustre)/
 }
 

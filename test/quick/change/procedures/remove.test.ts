@@ -228,6 +228,7 @@ describe('after its reset', () => {
       missing(remove, 'retire-file', reset({ hosts: { h3: spareOf('h3', given) } }));
     expect([file({}), file({ file: fileOf([peersLine(...six)]) })]).toEqual(['', 'block file-retired']);
     expect(file({ file: { ...noFile, state: 'unreadable' } })).toBe('unknown file-retired');
+    expect(file({ file: fileOf([peersLine(...six)]), origins: undefined })).toBe('unknown file-retired');
   });
 });
 
