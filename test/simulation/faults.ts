@@ -2,6 +2,7 @@ import { hostPaths } from '../../source/demo/machine/files.ts';
 import { INACTIVE, type Machine } from '../../source/demo/machine/machine.ts';
 import { trafficCures, trafficFaults } from '../../source/demo/traffic-faults.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
+import { runContainer } from '../../source/demo/world/containers.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { setUpPath } from '../../source/demo/world/path.ts';
 import { applicationFaults } from './applications/faults.ts';
@@ -87,6 +88,10 @@ export const hostFaults = {
     world.hang(id, true);
     world.after(lasts, () => world.hang(id, false));
   },
+  udp: ({ id, machine: { world } }, lasts) => {
+    world.blockUdp(id, true);
+    world.after(lasts, () => world.blockUdp(id, false));
+  },
   slow: (host, lasts) => {
     host.slowUntil = host.machine.world.now + lasts;
   },
@@ -97,6 +102,10 @@ export const hostFaults = {
   },
   allocate: ({ machine, weaver }) => weaver && allocate(machine.world, weaver),
   containers: ({ machine: { world, host }, weaver }) => weaver && runWorkload(world, host, 4),
+  'start-container': ({ machine: { world, host }, weaver }) => {
+    const name = `payments-${host.id}-${host.containers.length}`;
+    if (weaver) runContainer(world, host, { name, method: 'plugin', restartPolicy: 'always' });
+  },
   flush: forAWhile(trafficFaults.flush, repairPath),
   'drop-rule': forAWhile(trafficFaults['drop-rule'], trafficCures['delete-rule']),
   'bridge-down': forAWhile(trafficFaults['bridge-down'], trafficCures['bridge-up']),

@@ -30,6 +30,9 @@ export const happen = (
     case 'watch':
       person?.[verb](lasts);
       break;
+    case 'ponder':
+      if (person?.turn) person.turn.pondersUntil = site.world.now + lasts;
+      break;
     case 'give-up':
       person?.giveUp();
       break;

@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { generateBadDay } from './bad-day/generate.ts';
 import { generateLife } from './colleague/generate.ts';
 import { generate } from './generate.ts';
+import { withReadingTime } from './moments/generate.ts';
 import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
 import { generateReturns } from './returns/generate.ts';
@@ -95,16 +96,17 @@ const simulate = async (players: readonly Player[]): Promise<readonly [code: num
     const result = await (players[0] as Player)(schedule);
     return [result.violation ? 1 : 0, ...result.lines, verdict(result)];
   }
+  const draw =
+    (returns && generateReturns) ??
+    (services && generateServices) ??
+    (colleague && generateLife) ??
+    (badDays && generateBadDay) ??
+    generate;
   const { counts, groups } = await search(
     {
       seed,
       runs,
-      draw:
-        (returns && generateReturns) ??
-        (services && generateServices) ??
-        (colleague && generateLife) ??
-        (badDays && generateBadDay) ??
-        generate,
+      draw: (at) => withReadingTime(draw(at)),
       stopsAtFirst: plant !== undefined,
       onViolation: (at, invariant) => console.error(`Seed ${at} violates ${invariant}.`),
     },

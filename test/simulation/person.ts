@@ -17,6 +17,7 @@ import { listIn } from './invariants/files.ts';
 import type { History } from './invariants/history.ts';
 import { isDrained } from './invariants/hooks.ts';
 import type { Log } from './log.ts';
+import { watchQuestions } from './moments/questions.ts';
 import { driveUnderServices } from './services/operator.ts';
 import { formerAddress } from './world/addresses.ts';
 import type { Cluster } from './world/cluster.ts';
@@ -50,6 +51,8 @@ export type Site = Cluster & {
   readonly hasMoved: boolean;
   /** Is told of each entry in the log of a change. */
   readonly onEntry: (person: Person, entry: JournalEntry) => void;
+  /** Is told of each question that stops or resets weave, when it is first shown. */
+  readonly onQuestion: (person: Person, host: Host) => void;
 };
 
 /** Resolves with what stood in the way, if anything. */
@@ -219,6 +222,9 @@ export class Person {
     };
     const hostAt = (address: string) => hosts.find((host) => host.address === address) as Host;
     history.opened(this.turn.change.wish, hosts);
+    watchQuestions(started.maintenance, (word) =>
+      this.#site.onQuestion(this, hostAt(addressOf(hosts, word))),
+    );
     return (this.#site.hasServices ? driveUnderServices : drive)(started.maintenance, {
       turn: this.turn,
       process,

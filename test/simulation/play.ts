@@ -9,6 +9,7 @@ import { watchApplications } from './invariants/applications.ts';
 import { type ConsoleSession, commandJudge } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
 import { watchDowntimes } from './invariants/downtimes.ts';
+import { watchEvidence } from './invariants/evidence.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
 import { watchHooks } from './invariants/hooks.ts';
@@ -59,6 +60,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const judgeResult = resultJudge(hosts, history, log);
   const links = watchLinks(cluster, log);
   const traffic = watchTraffic(cluster, history, log);
+  const evidence = watchEvidence(schedule, cluster, history, log);
   const secrets = watchSecrets(hosts, log);
   /** Who has sent the last command that has started on each host. */
   const senders = new Map<Host, Sender>();
@@ -86,6 +88,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     secrets.follow,
     traffic.follow,
     links.follow,
+    evidence.follow,
     peersKept(hosts, history, log),
     onRecord(hosts, history, log),
     oneOwner(cluster, history, log),
@@ -138,6 +141,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
       judgeResult,
     ])
       if (person.turn) judge(person.turn.change, entry);
+    if (person.turn) evidence.judge(person.turn, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
       for (const word of ['step', entry.step.split(':')[0]]) pass(`seen:${word}`, person);
@@ -173,11 +177,13 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         };
         reach('sent');
         log.say(`${person.name} sends ${name} to ${host.id}`);
+        evidence.sent(turn, host, name);
         const judge = judgeCommand(turn, host, withoutKeeping(withoutHooks(call)));
         const ran = (ended: Result) => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
           log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');
           judge.ran(ended);
+          evidence.ran(turn, host, name);
           reach('ran');
         };
         return {
@@ -226,6 +232,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     hasMoved: traits.includes('moved'),
     tap,
     onEntry,
+    onQuestion: (person: Person, host: Host) => pass('seen:question', person, host),
   };
   const people = [...names, 'dora'].map(
     (name, at) => new Person(name, site, seededRandom(seed + (at + 1) * 2 ** 28)),

@@ -12,6 +12,7 @@
 //   ran:change#3          when the third command has run
 //   seen:step#4           when a console comes to the fourth step of the run
 //   seen:stop#2           when a console comes to the second step of that name
+//   seen:question#2       when a console shows the second question that stops or resets weave, also ahead of its step
 //   seen:drain#2          when the hook before-stop begins for the second time
 //   seen:calm#1           when an operator who follows the screens has finished for the first time
 //
@@ -93,14 +94,17 @@ export type HandVerb = (typeof handVerbs)[number];
  *
  * - `restore` switches a change of settings to its rollback, and `give-up` ends an upgrade where it is.
  * - `crash`, `freeze`, `suspend`: a console is killed, it gets SIGSTOP, or its laptop sleeps.
+ * - `ponder`: a person presses no key.
  * - `cut`, `mute`: the SSH connections of a console are reset, or fall silent.
  * - `slow`, `stall`: packets to a host take up to 3 s, or commands and writes of the lock record wait there before they start.
  * - `split`, `reboot`, `die`: hosts are cut off from the others, lose power for a while, or lose it for good.
+ * - `udp`: a host loses all UDP. As after a `split`, weave reports its links as established for up to a minute.
  * - `come-back`: a dead host is powered on after all, or a config manager starts weave on one that was removed.
  * - `kill`, `hang`: weave gets SIGKILL or SIGSTOP.
  * - `reinstall`: a host is installed again, half of the time with its old machine id.
  * - `offline`, `drift`, `write-back`: a host can't pull images, somebody edits its config files, or it gets its first PEERS back.
  * - `allocate`, `containers`: a container gets an address, or four start through the proxy, `weave attach` and the plugin.
+ * - `start-container`: one more starts, with a name of its own.
  * - `replicas`, `stop-app`, `break-app`: a host gets an application under a unit, somebody stops that, or it can't start for a while.
  * - `service`, `jobs`: a host gets a replica of a service, or short jobs that start all the time.
  * - `hang-replica`, `crash-replica`, `stop-replica`: a replica runs without serving, exits with 1 at each start, or is stopped by hand.
@@ -116,12 +120,13 @@ export type HandVerb = (typeof handVerbs)[number];
 const forms = {
   'WHO HOSTS': hostChanges,
   WHO: [...clusterChanges, 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
-  'WHO TIME': ['watch', 'suspend', 'freeze'],
+  'WHO TIME': ['watch', 'suspend', 'freeze', 'ponder'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'SERVICE HOSTS': ['service', 'jobs', 'redeploy', 'roll-out', 'delete-replica'],
   'SERVICE HOSTS TIME': ['hang-replica', 'crash-replica', 'stop-replica', 'hang-start', 'hang-stop'],
   'HOSTS TIME': [
     'split',
+    'udp',
     'slow',
     'stall',
     'reboot',
@@ -145,6 +150,7 @@ const forms = {
     'write-back',
     'allocate',
     'containers',
+    'start-container',
     'replicas',
     'stop-app',
     'hooks',
@@ -188,6 +194,7 @@ export type Event = {
  * - `colleague`: with `literal`, each `seen:calm` is a round in the cluster's life, and `true-advice` must hold.
  * - `services`: operators wait for applications, and the run ends with its change.
  * - `returns`: with `services`, each maintenance has a reboot, and `cause-named` and `no-alarm` must hold.
+ * - `sluggish`: a reading of a host takes up to 1.5 s, and shows the host at some instant of that time.
  * - `hasty`: operators may answer a question that is asked ahead of its step.
  * - `patient`: operators wait for 90 s before they pause a change that is stuck.
  * - `strict`: they are as patient and skip no step that is stuck, and the invariant `complete` must hold.
@@ -204,6 +211,7 @@ const traits = [
   'colleague',
   'services',
   'returns',
+  'sluggish',
   'hasty',
   'patient',
 ] as const;

@@ -65,6 +65,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     const awaited = applicationsInTheWay(run);
     if (phase?.phase === 'blocked' && (awaited[0]?.hasFailed ?? true)) turn.permits = [];
     if (now === place) return;
+    if (place.endsWith(' blocked')) turn.waitedUntil = history.now();
     [place, since] = [now, process.now()];
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${textOf(phase.why)}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
@@ -121,7 +122,10 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     if (step.id === 'evidence') turn.marked = new Set();
     [confirmedStep, turn.decidedAt] = [step.id, history.now()];
     turn.mayStayStopped = mayStayStopped(confirmed);
-    turn.wasDrainShown = lastScreen().some((text) => text.includes('before-stop'));
+    const lines = lastScreen();
+    const hosts = confirmed.filter((one) => one.group?.id === step.group?.id).flatMap(stepHosts);
+    turn.question = { lines, hosts: hosts.map(addressOf), answeredAt: history.now() };
+    turn.wasDrainShown = lines.some((text) => text.includes('before-stop'));
     turn.permits = [
       ...(phase.command
         ? [{ on: receivingHosts(step, run.context)[0] ?? null, command: phase.command }]
@@ -190,7 +194,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     untilEnded: async (act: () => void): Promise<void> => {
       while (screen().run.ended === null) {
         await process.sleep(100 + 400 * process.random());
-        act();
+        if (history.now() >= (turn.pondersUntil ?? 0)) act();
       }
       await change.ended;
       const isFinished = place === 'finished';

@@ -27,6 +27,16 @@ export type ConsoleSession = {
   wasDrainShown?: boolean;
   /** When the person confirmed the running step. If an earlier answer covers it, a second before it began. */
   decidedAt?: number;
+  /** The last question that was answered: its text, and its hosts without those of later turns. */
+  question?: {
+    readonly lines: readonly string[];
+    readonly hosts: readonly string[];
+    readonly answeredAt: number;
+  };
+  /** When the screen last ceased to show a blocked step. */
+  waitedUntil?: number;
+  /** Until then, the person presses no key. */
+  pondersUntil?: number;
   /** The hosts that the running step is announced to cut off together. */
   outage?: readonly string[];
   /** The hosts that were sent a drain ahead of their stop. */

@@ -2,12 +2,16 @@ import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import type { Testbed } from '../../../source/demo/testbed.ts';
 import { allocate, prime } from '../../../source/demo/world/ipam.ts';
+import { seededRandom } from '../../../source/demo/world/random.ts';
 import { type MemorySite, openMemorySite } from '../../support/change/memory-site.ts';
 import type { Setup } from '../schedule.ts';
 import { movedAddress } from './addresses.ts';
 import { drawNaming, type Naming } from './naming.ts';
 
 export const FIRST_PASSWORD = 'the-first-password-of-the-night';
+
+/** How long (ms) a reading of a `sluggish` host may take. */
+export const LONGEST_READING = 1_500;
 
 export type Cluster = MemorySite & { readonly naming: Naming };
 
@@ -54,5 +58,9 @@ export const startCluster = async (setup: Setup): Promise<Cluster> => {
   const naming = drawNaming(setup);
   const names = Object.fromEntries(naming.hosts.map((host) => [host.id, host]));
   const scenario = (testbed: Testbed) => setUpPeers(testbed, setup, naming);
-  return { ...(await openMemorySite({ scenario, seed, peers, spares, names })), naming };
+  const site = await openMemorySite({ scenario, seed, peers, spares, names });
+  const random = seededRandom(seed ^ 0x3c6ef372);
+  if (setup.traits.includes('sluggish'))
+    for (const host of site.hosts) host.readingDelay = () => random.between(100, LONGEST_READING / 2);
+  return { ...site, naming };
 };

@@ -62,6 +62,8 @@ export class Host {
   readonly stall: Gate;
   /** The arguments of all that it was told to run. Every user of a host can read them. */
   readonly commandLines: Command['args'][] = [];
+  /** Returns how long (ms) a reading takes before it looks at the host, and again after that. Without it, none passes. */
+  readingDelay?: () => number;
   slowUntil = 0;
   isReinstalled = false;
   /** Whether it has lost its power for good. */
@@ -204,8 +206,12 @@ export class Host {
     if (isChange(command)) return this.#lies('lie-done') ? result(0) : this.#change(command, watcher, feed);
     switch (name) {
       case 'probe':
-      case 'inspect':
-        return result(0, this.#tell(args.join(), await hostScript(machine, args, lock, this.aliases.login)));
+      case 'inspect': {
+        if (this.readingDelay) await machine.sleep(this.readingDelay());
+        const text = this.#tell(args.join(), await hostScript(machine, args, lock, this.aliases.login));
+        if (this.readingDelay) await machine.sleep(this.readingDelay());
+        return result(0, text);
+      }
       case 'stamps':
         return result(0, now < this.#lie.until ? '' : this.#stamps(args.slice(1)));
       case 'lock-list':
