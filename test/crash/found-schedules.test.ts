@@ -620,6 +620,31 @@ it.each([
     "anna's lock is lost",
   ],
   [
+    'a container that starts while the question is open is asked about',
+    'seed 1 peers 3; 70s restart anna h2; seen:question#1 ponder anna 5s; seen:question#1+2s start-container h2',
+    /sees stop checking\n.*sees stop ready\n[\s\S]*sends unit-stop/,
+  ],
+  [
+    'so it is if the question was first shown before the containers were known',
+    'seed 13 peers 3 sluggish; 70s remove anna h3; seen:question#1 ponder anna 8s; seen:question#1+2s start-container h3',
+    'anna sees reset ready',
+  ],
+  [
+    'a peer that is cut off in its watch holds the next stop back',
+    'seed 63 peers 3 sluggish hasty; 70s upgrade anna; ran:unit-start#1+2s udp h1 20s',
+    'anna sees traffic:10.0.0.1 blocked',
+  ],
+  [
+    'a host that is cut off in its drain is not reset',
+    'seed 1 peers 3; 0s drains all 15s; 70s remove anna h2; seen:drain#1+5s split h2 120s',
+    /anna sees (?:disable|reset) blocked/,
+  ],
+  [
+    'an old fault is warned of although the first poll of its host has failed',
+    'seed 1 peers 3 sluggish; 0s drop-rule h3 200s; 70s restart anna h2; 70s cut anna h3 0s',
+    'anna accepts: Traffic was already failing',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -8,7 +8,7 @@ export type Plant = Edit & { readonly unguard?: Edit };
 
 /**
  * Faults that the search must find, which shows that the invariants can fail. Each replaces one piece of the product's source
- * in the bundle. `rest-after-fault` is found only by a fixed schedule, in `simulate.test.ts`.
+ * in the bundle. Some are found only by a fixed schedule, in `simulate.test.ts`.
  */
 export const plants = {
   'half-lock': {
@@ -210,6 +210,41 @@ export const plants = {
   'rest-after-fault': {
     file: 'source/change/engine/consent.ts',
     right: 'needsOnlyTime(currentUnresolvedChecks(run))',
+    wrong: 'true',
+  },
+  // An answer holds although the question has gained a risk.
+  'new-risk-unasked': {
+    file: 'source/change/engine/consent.ts',
+    right: 'ids.every(isAsSeen) && question.risks.every(',
+    wrong: 'ids.every(isAsSeen) && [].every(',
+  },
+  // A step that an earlier question has announced is sent again after it has failed.
+  'consent-outlives-failure': {
+    file: 'source/change/engine/consent.ts',
+    right: '!consent.used?.includes(step.id) &&',
+    wrong: '',
+  },
+  // The test from the beginning of a watch proves a restart.
+  'old-proof': {
+    file: 'source/change/turn/proof.ts',
+    right: 'reuseFor: stop ? undefined : MAX_TEST_AGE',
+    wrong: 'reuseFor: MAX_TEST_AGE',
+    unguard: {
+      file: 'source/change/turn/guard.ts',
+      right: "at === 'stop' ? lastTurnGuard(turn, scope) : undefined,",
+      wrong: '',
+    },
+  },
+  // A reset trusts weave's own report of its links.
+  'reset-by-report': {
+    file: 'source/change/steps/leave.ts',
+    right: 'packetsReachPeers(id, others),',
+    wrong: '',
+  },
+  // A test serves a step although it lacks one of its hosts.
+  'test-misses-peer': {
+    file: 'source/change/checks/evidence.ts',
+    right: 'wanted.hosts.every((id) => given.hosts.includes(id))',
     wrong: 'true',
   },
 } satisfies Record<string, Plant>;

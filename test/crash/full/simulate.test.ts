@@ -42,6 +42,7 @@ const searches: Record<
     | 'quiet-loss'
     | 'downtime-from-first-attempt'
     | 'short-downtime'
+    | 'consent-outlives-failure'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -57,6 +58,10 @@ const searches: Record<
   'no-health-wait': ['replica-back', 10],
   'two-commands': ['outage', 1],
   'password-on-record': ['secret', 2],
+  'new-risk-unasked': ['counted', 43],
+  'old-proof': ['last-one-back', 63],
+  'reset-by-report': ['heir-reached', 83],
+  'test-misses-peer': ['old-fault-named', 3],
 };
 
 const printedIn = (stdout: string): string => /--schedule '(.*)'$/m.exec(stdout)?.[1] ?? '';
@@ -172,6 +177,15 @@ it('notices the planted fault rest-after-fault', async () => {
   const schedule = 'seed 3 peers 3 strict; 1s password anna; ran:write-environment#1 cut anna h2 2s';
   expect((await simulate('--plant=rest-after-fault', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of confirmed: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('notices the planted fault consent-outlives-failure', async () => {
+  const schedule =
+    'seed 141168 peers 4 hasty; 0s reinstall h2; 70s replace anna h2; sent:change#4 mute anna h3,h4 20s';
+  expect((await simulate('--plant=consent-outlives-failure', '--schedule', schedule)).stdout).toContain(
+    "VIOLATION of confirmed: anna's mark-reclaimed on h3",
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });
