@@ -50,7 +50,7 @@ const searches: Record<
   'lock-comes-back': ['locked', 57],
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
-  'short-list': ['peers-kept', 44],
+  'short-list': ['peers-kept', 86],
   'member-retired': ['peers-kept', 8],
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
@@ -237,7 +237,7 @@ it.each([
 });
 
 it('prints a shorter schedule, and the command that repeats the failure', async () => {
-  const { stdout } = await simulate('--plant=short-list', '--seed=44');
+  const { stdout } = await simulate('--plant=short-list', '--seed=86');
   const schedule = printedIn(stdout);
   const { seed, events } = parseSchedule(schedule);
   expect(events.length).toBeLessThan(generate(seed).events.length);
