@@ -215,8 +215,8 @@ export const plants = {
   // An answer holds although the question has gained a risk.
   'new-risk-unasked': {
     file: 'source/change/engine/consent.ts',
-    right: 'ids.every(isAsSeen) && question.risks.every(',
-    wrong: 'ids.every(isAsSeen) && [].every(',
+    right: 'question.risks.every(',
+    wrong: '[].every(',
   },
   // A step that an earlier question has announced is sent again after it has failed.
   'consent-outlives-failure': {

@@ -14,17 +14,35 @@ import { allSteps, askedRun, currentStep } from './run-update.ts';
 // came on time or ahead of its step, and is `given` once that step has passed its checks. One rule, `covers`, says for
 // each step whether the person has seen all that is now at stake.
 
-const riskKeys = memoize((risks: readonly Risk[]) => new Set(risks.map((risk) => JSON.stringify(risk))));
+const byWhat = memoize((risks: readonly Risk[]) => Map.groupBy(risks, ({ what }) => what));
+
+const isAmong = (risks: readonly Risk[], { what, name, isJob }: Risk): boolean =>
+  byWhat(risks)
+    .get(what)
+    ?.some((one) => one.name === undefined || one.name === name || (one.isJob && isJob)) === true;
+
+/** Adds those `earlier` risks that have a name. One without stands for all only as long as the screen says so. */
+const withNamed = (risks: readonly Risk[], earlier: readonly Risk[]): readonly Risk[] => [
+  ...risks,
+  ...earlier.filter((one) => one.name !== undefined && !isAmong(risks, one)),
+];
 
 /** Whether whoever has `seen` one question knows the steps `ids` of another, and all its risks. A risk may have gone. */
-function covers(seen: Question | undefined, question: Question, ids: readonly string[]): boolean {
+function covers(
+  { consent }: Run,
+  seen: Question | undefined,
+  question: Question,
+  ids: readonly string[],
+): boolean {
   if (seen === undefined) return false;
-  const wasSeen = (...risk: Risk) => riskKeys(seen.risks).has(JSON.stringify(risk));
   const isAsSeen = (id: string) => {
     const fingerprint = question.steps.get(id);
     return fingerprint !== undefined && seen.steps.get(id)?.same(fingerprint) === true;
   };
-  return ids.every(isAsSeen) && question.risks.every((risk) => wasSeen(...risk) || wasSeen(risk[0], risk[1]));
+  return (
+    ids.every(isAsSeen) &&
+    question.risks.every((risk) => isAmong(seen.risks, risk) || isAmong(consent.known ?? [], risk))
+  );
 }
 
 /** The rest of a job goes out with its first step, and so can't be confirmed apart from it. */
@@ -36,8 +54,10 @@ const withConsent = (run: Run, more: Consent): Run => ({ ...run, consent: { ...r
 /** Lets a question keep the id of the one on the screen unless it has something new, for whoever is reading or typing. */
 export function continuingQuestion(run: Run, ready: PhaseOf<'ready'>): PhaseOf<'ready'> {
   const [shown, { steps }] = [askedRun(run).phases[run.at], ready.question];
-  if (shown?.phase !== 'ready' || !covers(shown.question, ready.question, [...steps.keys()])) return ready;
-  return { ...ready, confirmationId: shown.confirmationId, question: { steps, risks: shown.question.risks } };
+  if (shown?.phase !== 'ready' || !covers(run, shown.question, ready.question, [...steps.keys()]))
+    return ready;
+  const risks = withNamed(ready.question.risks, shown.question.risks);
+  return { ...ready, confirmationId: shown.confirmationId, question: { steps, risks } };
 }
 
 /** Returns the word to type for a step, if any. Whoever has just typed it to vouch for a fact doesn't type it again. */
@@ -79,20 +99,26 @@ export const isAnnounced = ({ consent, sent }: Run, step: Step, context: CheckCo
 
 /** Whether the command of a step was confirmed along with an earlier one, just as the question has it now. */
 export const isCovered = (run: Run, step: Step, question: Question): boolean =>
-  step.action.kind === 'command' && covers(run.consent.given, question, sentWith(run, step));
+  step.action.kind === 'command' && covers(run, run.consent.given, question, sentWith(run, step));
 
 /** Lets a pending answer take effect, if it is recent and covers the question of this step. Otherwise returns null. */
 export function acceptAnswer(run: Run, step: Step, question: Question, maxAge: Millis, now: Millis) {
-  const { pending, typedWord } = run.consent;
+  const { pending, typedWord, known = [] } = run.consent;
   if (
     pending?.step !== step.id ||
     now - pending.at > maxAge ||
-    !covers(pending, question, sentWith(run, step))
+    !covers(run, pending, question, sentWith(run, step))
   )
     return null;
   const { steps, risks, answer } = pending;
   const typed = step.action.kind === 'human' ? step.confirmWord : typedWord;
-  return { run: withConsent(run, { given: { steps, risks }, pending: undefined, typedWord: typed }), answer };
+  const consent = {
+    given: { steps, risks },
+    pending: undefined,
+    known: withNamed(known, risks),
+    typedWord: typed,
+  };
+  return { run: withConsent(run, consent), answer };
 }
 
 /** A confirmation allows one attempt. */

@@ -2,6 +2,8 @@ import { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { commandKey } from '../../remote/command.ts';
+import { listApplications } from '../applications/list.ts';
+import { workloadOn } from '../applications/workload.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { CheckRecord } from '../checks/result.ts';
 import { containersOn } from '../checks/running.ts';
@@ -72,19 +74,19 @@ function listRisks(
   context: CheckContext,
   { drain, losses, stopped, unfinished, silent }: Risks,
 ): readonly Risk[] {
-  const containersOf = (kind: string, host: HostAddress): readonly Risk[] => {
+  const containersOf = (what: string, host: HostAddress): readonly Risk[] => {
     const listing = containersOn(context, host);
-    return listing && !listing.unlisted
-      ? listing.attached.map(({ name }) => [kind, host, name])
-      : [[kind, host]];
+    if (!listing || listing.unlisted) return [{ what }];
+    const jobs = listApplications(workloadOn(context, host)).filter(({ role }) => role === 'job');
+    return listing.attached.map(({ name }) => ({ what, name, isJob: jobs.some((job) => job.name === name) }));
   };
   return [
     ...losses.flatMap(({ hosts, lasts }) =>
-      hosts.flatMap((host) => containersOf(lasts === 'for-good' ? 'detached' : 'cut-off', host)),
+      hosts.flatMap((host) => containersOf(`${lasts === 'for-good' ? 'detached' : 'cut-off'} ${host}`, host)),
     ),
-    ...stopped.map(({ host, name }): Risk => ['stopped', host, name]),
+    ...stopped.map(({ host, name }) => ({ what: `stopped ${host}`, name })),
     ...Object.entries({ drained: drain?.hosts ?? [], unfinished, silent }).flatMap(([kind, hosts]) =>
-      hosts.map((host): Risk => [kind, host]),
+      hosts.map((host) => ({ what: `${kind} ${host}` })),
     ),
   ];
 }
@@ -103,9 +105,9 @@ function questionOf(run: Run, step: Step, context: CheckContext, checks: readonl
   const { steps, risks } = questionAbout(run, context, [
     ...new Set([step, ...restOfJob(allSteps(run), step), ...rest]),
   ]);
-  const overrides = overriddenChecks(run, step, checks).map(
-    ({ check }): Risk => ['overridden', step.id, check],
-  );
+  const overrides = overriddenChecks(run, step, checks).map(({ check }) => ({
+    what: `overridden ${check} ${step.id}`,
+  }));
   return { steps, risks: [...risks, ...overrides] };
 }
 

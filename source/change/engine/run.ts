@@ -22,8 +22,15 @@ type CheckedPhase<Name> = {
   readonly checks: readonly CheckRecord[];
 };
 
-/** One thing that a person accepts with a step. Without a `name`, it stands for all containers of its host. */
-export type Risk = readonly [kind: string, subject: string, name?: string];
+/** One thing that a person accepts with a step. */
+export type Risk = {
+  /** What happens on which host or at which step, such as `cut-off 10.0.0.1`. */
+  readonly what: string;
+  /** The container. A risk without one stands for all. */
+  readonly name?: string;
+  /** Set for the container of a short job. One stands for all, since a busy host always has a new one. */
+  readonly isJob?: boolean;
+};
 
 /** What a person is asked to confirm, as data. `describe/` puts it into words. */
 export type Question = {
@@ -46,6 +53,8 @@ export type Consent = {
     readonly isEarly: boolean;
     readonly answer: Answer;
   };
+  /** The risks with a name that any answer has accepted. Trouble doesn't make a person forget them. */
+  readonly known?: readonly Risk[];
   /** The steps that have used up a confirmation, even if their command then ran nowhere. */
   readonly used?: readonly string[];
   /** The word that the operator has typed for a manual step. */
