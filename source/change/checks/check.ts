@@ -46,8 +46,8 @@ export type CheckContext = {
    * only planned.
    */
   readonly doneByHand?: ReadonlyMap<string, Millis>;
-  /** Whether a step was skipped or left out. It is missing while a change is only planned. */
-  readonly wasSkipped?: (step: string) => boolean;
+  /** The ids of the steps that were skipped or left out. It is missing while a change is only planned. */
+  readonly skipped?: readonly string[];
   /** Whether the command of the current step was sent before. */
   readonly isRetry?: boolean;
   /** The hosts that are looked at as if they did not answer, even if they do. */

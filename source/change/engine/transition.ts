@@ -71,10 +71,11 @@ const passOverIfAbsent = (run: Run, step: Step, context: CheckContext, now: Mill
 const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): RunUpdate => {
   if (before.context !== null && given.now < before.context.now) return withEffects(before);
   const sinceLastContext = before.context === null ? 0 : given.now - before.context.now;
-  const wasSkipped = (id: string) =>
-    before.phases[allSteps(before).findIndex((one) => one.id === id)]?.phase === 'skipped';
+  const skipped = allSteps(before).flatMap(({ id }, at) =>
+    before.phases[at]?.phase === 'skipped' ? id : [],
+  );
   const { saved, doneByHand, sent } = before;
-  const context = { ...given, saved, doneByHand, wasSkipped, isRetry: sent.has(step.id) };
+  const context = { ...given, saved, doneByHand, skipped, isRetry: sent.has(step.id) };
   const run = { ...before, context };
   const phase = run.phases[run.at];
   if (phase?.phase === 'checking' && phase.leaving) {

@@ -118,7 +118,7 @@ export function withFinalReadOfFiles(steps: readonly Step[]): readonly Step[] {
   const save = (context: CheckContext) => {
     const toLines = (texts: readonly Message[]) =>
       texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
-    const made = edits.filter(({ step }) => !context.wasSkipped?.(step.id));
+    const made = edits.filter(({ step }) => !context.skipped?.includes(step.id));
     const unreadable = made.filter((edit) => isUnreadable(edit, context));
     const readable = made.filter((edit) => !unreadable.includes(edit));
     const undoneEdits = toLines(describeUndoneEdits(readable, context));

@@ -35,6 +35,6 @@ export function coveredByStop(
   const confirmedEarlier = (context: CheckContext) =>
     turnHosts(turn).every(
       (id) => wasReturnConfirmed(context, id) && (stage === 'restore' || isConfirmedHook(context, id)),
-    ) && !before.some((earlier) => earlier && context.wasSkipped?.(earlier.id));
+    ) && !before.some((earlier) => earlier && context.skipped?.includes(earlier.id));
   return isMaintenance(turn) ? { confirmedEarlier } : undefined;
 }

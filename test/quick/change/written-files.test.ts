@@ -20,7 +20,7 @@ it.each<[string, string[], string[], string]>([
   });
   const saved = stepOf(remove, 'summary').saveState?.({
     ...context,
-    wasSkipped: (id) => skipped.includes(id),
+    skipped,
   });
   const plain = (text: string) => text.replaceAll('10.77.0.1', 'h').replaceAll(/\s+/g, ' ');
   expect(plain(endState.read(saved ?? {}).undoneEdits?.join(' ') ?? '')).toBe(plain(expected));
