@@ -37,8 +37,8 @@ export type ProbeOptions = Readonly<Partial<Record<Extra, boolean>>> & {
   readonly ask?: readonly string[];
   /** Also tests whether the host reaches their weave ports. Weave logs each attempt as a failed handshake. */
   readonly ports?: boolean;
-  /** Returns the port for an entry that names none. */
-  readonly portOf?: (entry: string) => number;
+  /** The port for each entry that names none. */
+  readonly portByEntry?: ReadonlyMap<string, number>;
   /** The files beside which a small write is tried. */
   readonly writes?: readonly string[];
   /** Further units to read with the `applications`. */
@@ -163,7 +163,7 @@ const optionArguments = (
   // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {
-    const { host, port } = parseHostPort(address, options.portOf?.(address));
+    const { host, port } = parseHostPort(address, options.portByEntry?.get(address));
     args.push(address, host, options.ports ? String(port) : '-');
   }
   return args;

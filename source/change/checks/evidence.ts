@@ -17,12 +17,14 @@ export type Evidence = Subject & { readonly at: Millis };
 export type EvidenceRequest = Subject & { readonly since: Millis };
 
 function readsAllOf(given: ProbeOptions, wanted: ProbeOptions): boolean {
-  const { files, ask = [], portOf, writes = [], units = [], occasion, ...flags } = wanted;
+  const { files, ask = [], portByEntry, writes = [], units = [], occasion, ...flags } = wanted;
   if (given.files && !files) return false;
   return (
     (Object.keys(flags) as (keyof typeof flags)[]).every((name) => !flags[name] || given[name]) &&
     (!occasion || JSON.stringify(occasion) === JSON.stringify(given.occasion)) &&
-    ask.every((entry) => given.ask?.includes(entry) && given.portOf?.(entry) === portOf?.(entry)) &&
+    ask.every(
+      (entry) => given.ask?.includes(entry) && given.portByEntry?.get(entry) === portByEntry?.get(entry),
+    ) &&
     writes.every((path) => given.writes?.includes(path)) &&
     units.every((name) => given.units?.includes(name))
   );

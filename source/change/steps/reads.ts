@@ -161,7 +161,7 @@ export const probeOptionsFor = (
     ...(portByEntry.size > 0 && {
       ask: [...portByEntry.keys()],
       ports: true,
-      portOf: (entry) => portByEntry.get(entry) ?? 0,
+      portByEntry,
     }),
   };
   const isEnough = Object.keys(extras).length === 0 && needsOnlyFiles(steps, host, at, isVerifying);

@@ -75,7 +75,7 @@ describe('before the first question', () => {
   });
 });
 
-const port = (number: number) => ({ ask: ['h1'], ports: true, portOf: () => number });
+const port = (number: number) => ({ ask: ['h1'], ports: true, portByEntry: new Map([['h1', number]]) });
 
 const readyFor = (host: string): ProbeOptions => ({
   ready: true,
