@@ -141,6 +141,15 @@ function buildChecklist(
   return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
 }
 
+/** Returns a function that replaces a state by the one before it, if the two are equal. */
+function reuseEqualState(): (saved: SavedState) => SavedState {
+  let last: SavedState | undefined;
+  return memoize((saved: SavedState) => {
+    if (last === undefined || JSON.stringify(last) !== JSON.stringify(saved)) last = saved;
+    return last;
+  });
+}
+
 /** Returns the functions that list the turns and all steps for a run's saved state. */
 function completeChecklist(
   spec: ProcedureSpec,
@@ -162,10 +171,10 @@ function completeChecklist(
     const change = { id: runId, kind: spec.kind, isWayBack: spec.isWayBack === true, hosts, saved };
     return stepsOfChecklist(itemsOf(saved), { ...change, turns: turns(saved) }, testedHosts);
   };
-  return {
-    turns,
-    steps: memoize((saved: SavedState) => withExtendedPreCheck(stepsOf, saved, hosts, turns(saved))),
-  };
+  const steps = memoize((saved: SavedState) => withExtendedPreCheck(stepsOf, saved, hosts, turns(saved)));
+  // Most steps and forecasts save nothing new, and the steps for 30 peers take megabytes.
+  const reused = reuseEqualState();
+  return { turns: (saved) => turns(reused(saved)), steps: (saved) => steps(reused(saved)) };
 }
 
 /**

@@ -56,3 +56,13 @@ it('a question that stays open forgets its earlier states', async () => {
   await new Promise<void>((resolve) => personClock.after(60_000, resolve));
   expect(reachable().runs).toBe(0);
 });
+
+it('steps are built again only for a state that differs', async () => {
+  await openSite({ peers: 2 });
+  const change = await begin(openConsole(), { kind: 'restart-all', target: null, reason: '' });
+  await asked(change, `stop:${addresses(1)[0]}`);
+  const { procedure, saved } = change.snapshot().run;
+  const steps = procedure.steps({ ...saved, note: ['a'] });
+  expect(procedure.steps({ ...saved, note: ['a'] })).toBe(steps);
+  expect(procedure.steps({ ...saved, note: ['b'] })).not.toBe(steps);
+});
