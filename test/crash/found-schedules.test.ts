@@ -630,6 +630,11 @@ it.each([
     'anna sees reset ready',
   ],
   [
+    'a host that always has a new job is drained once',
+    'seed 6 peers 3 spares 0 services hasty; 0s service kv:majority:check all; 70s jobs cron:check h3; 0s drains all 120s; 100s restart-all anna',
+    'anna sees finished',
+  ],
+  [
     'a peer that is cut off in its watch holds the next stop back',
     'seed 63 peers 3 sluggish hasty; 70s upgrade anna; ran:unit-start#1+2s udp h1 20s',
     'anna sees traffic:10.0.0.1 blocked',

@@ -2,6 +2,7 @@ import { passesPackets } from '../../../source/demo/world/path.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
 import type { Log } from '../log.ts';
 import { lies, type Schedule } from '../schedule.ts';
+import { isJob } from '../services/jobs.ts';
 import type { Cluster } from '../world/cluster.ts';
 import type { Host } from '../world/host.ts';
 import type { ConsoleSession } from './commands.ts';
@@ -71,8 +72,10 @@ export const watchEvidence = (
     const loss = question.lines.filter((line) => / loses? the weave network/.test(line));
     if (loss.some((line) => line.includes('The containers on'))) return;
     const unnamed = Number(/ and (\d+) more/.exec(loss.join())?.[1] ?? 0);
+    // No question can name all jobs of a busy host.
     const missed = containersOf(host).filter(
-      (one) => attached.isSoSince(one, question.answeredAt) && !wordsOf(loss).includes(one.name),
+      (one) =>
+        !isJob(one) && attached.isSoSince(one, question.answeredAt) && !wordsOf(loss).includes(one.name),
     );
     if (missed.length > unnamed)
       log.violate(

@@ -7,6 +7,8 @@ const LONGEST_GAP = 12_000;
 /** Somebody prunes the older ones. */
 const KEPT_JOBS = 6;
 
+export const isJob = ({ name }: { readonly name: string }): boolean => name.startsWith('job-');
+
 /** Short jobs that start on a host all the time, and end with 0. */
 export class Jobs {
   readonly host: Host;
