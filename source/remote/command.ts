@@ -13,7 +13,7 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly says?: string;
   /** A sentence about what it does that no such line can. */
   readonly does?: Message;
-  /** What a question shows in place of those two, if `says` is too long for it. */
+  /** What a question shows in place of those two, if `says` is too long for it, or is not how it is sent. */
   readonly brief?: { readonly says?: string; readonly does?: Message };
   /** The script, in POSIX sh. `args` are its positional parameters. */
   readonly script: string;

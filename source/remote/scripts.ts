@@ -55,6 +55,7 @@ import libTombstones from './scripts/lib/tombstones.sh' with { type: 'text' };
 import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text' };
 import libUpgrade from './scripts/lib/upgrade.sh' with { type: 'text' };
 import libUptime from './scripts/lib/uptime.sh' with { type: 'text' };
+import libWeaveCurl from './scripts/lib/weave-curl.sh' with { type: 'text' };
 import libWeaveSettings from './scripts/lib/weave-settings.sh' with { type: 'text' };
 import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
 import libWithin from './scripts/lib/within.sh' with { type: 'text' };
@@ -134,10 +135,10 @@ import weaveRestart from './scripts/weave/restart.sh' with { type: 'text' };
 import weaveRestore from './scripts/weave/restore.sh' with { type: 'text' };
 import weaveRevive from './scripts/weave/revive.sh' with { type: 'text' };
 import weaveRmpeer from './scripts/weave/rmpeer.sh' with { type: 'text' };
-import weave from './scripts/weave/run.sh' with { type: 'text' };
 import weaveStop from './scripts/weave/stop.sh' with { type: 'text' };
 import unitStop from './scripts/weave/stop-unit.sh' with { type: 'text' };
 import unitTakeOver from './scripts/weave/take-over.sh' with { type: 'text' };
+import weaveTargets from './scripts/weave/targets.sh' with { type: 'text' };
 import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 
 /** The files that scripts include, by their path in `scripts/`. */
@@ -186,6 +187,7 @@ const includes = {
   'lib/unit-override.sh': libUnitOverride,
   'lib/upgrade.sh': libUpgrade,
   'lib/uptime.sh': libUptime,
+  'lib/weave-curl.sh': libWeaveCurl,
   'lib/weave-settings.sh': libWeaveSettings,
   'lib/weave-setup.sh': libWeaveSetup,
   'lib/write.sh': libWrite,
@@ -291,6 +293,6 @@ export const scripts = {
   weaveRevive: assemble(weaveRevive),
   weaveRmpeer: assemble(weaveRmpeer),
   weaveStop: assemble(weaveStop),
+  weaveTargets: assemble(weaveTargets),
   weaveWipe: assemble(weaveWipe),
-  weave: assemble(weave),
 } as const;

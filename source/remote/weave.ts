@@ -40,7 +40,7 @@ export const weaveSetupArguments = (peer: HostConfig): readonly string[] => [
   unitName(peer.unit),
 ];
 
-/** Builds a command whose script runs `weave WORDS`. */
+/** Builds a command whose script does what `weave WORDS` does. */
 const weaveCommand = (
   peer: HostConfig,
   name: string,
@@ -115,27 +115,24 @@ export const weavePrime = (peer: HostConfig): Command<'changes'> =>
     says: typedWeave(peer, 'prime'),
   });
 
+/** Builds a command that sends weave the request of `weave connect` or `weave forget`. */
+function targetsCommand(peer: HostConfig, verb: 'connect' | 'forget', addresses: readonly string[]) {
+  if (addresses.length === 0) throw new RangeError(`weave ${verb} needs an address`);
+  const words = [verb, ...addresses.map(requireWeaveAddress)];
+  const command = weaveCommand(peer, `weave-${verb}`, scripts.weaveTargets, words, 30_000);
+  return {
+    ...command,
+    brief: { says: command.says, does: "Its request goes straight to weave's control port." },
+  };
+}
+
 /** Builds `weave connect`, which adds the addresses to weave's targets until the next launch. */
 export const weaveConnect = (peer: HostConfig, ...addresses: readonly string[]): Command<'changes'> =>
-  weaveCommand(
-    peer,
-    'weave-connect',
-    scripts.weave,
-    ['connect', ...addresses.map(requireWeaveAddress)],
-    30_000,
-  );
+  targetsCommand(peer, 'connect', addresses);
 
 /**
  * Builds `weave forget`, which removes connection targets. Give exactly the strings of the report's `Targets`: weave
  * ignores others, and still exits with 0. Throws RangeError if `targets` is empty or has an unsafe address.
  */
-export const weaveForget = (peer: HostConfig, targets: readonly string[]): Command<'changes'> => {
-  if (targets.length === 0) throw new RangeError('weave forget needs a target');
-  return weaveCommand(
-    peer,
-    'weave-forget',
-    scripts.weave,
-    ['forget', ...targets.map(requireWeaveAddress)],
-    30_000,
-  );
-};
+export const weaveForget = (peer: HostConfig, targets: readonly string[]): Command<'changes'> =>
+  targetsCommand(peer, 'forget', targets);

@@ -4,6 +4,7 @@ import type { Machine } from '../machine/machine.ts';
 import { releases } from '../releases.ts';
 import { standInScript } from '../sandbox/scripts.ts';
 import { runningWeaver } from '../world/host.ts';
+import { addTarget, removeTarget } from '../world/mesh.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
 const EXIT = { unresolved: 6, refused: 7, httpError: 22, timeout: 28, unknownOption: 48 };
@@ -82,7 +83,23 @@ const changeName = ({ host, system }: Machine, url: URL, field: string, isRemova
   return result(0);
 };
 
-/** The simulated curl: tests of ports, weave's report, and downloads of the weave script. */
+/** Answers `POST /connect` and `POST /forget`. `form` has a field `peer` for each address. */
+const changeTargets =
+  (form: string): Request =>
+  async ({ world, host, system }, url, format, wait) => {
+    const weaver = runningWeaver(host);
+    if (weaver === null)
+      return failure(EXIT.refused, `curl: (7) ${system.curlRefused(url.hostname, url.port)}`);
+    if (weaver.hung) {
+      await wait();
+      return failure(EXIT.timeout, 'curl: (28) Operation timed out with 0 bytes received');
+    }
+    const change = url.pathname === '/connect' ? addTarget : removeTarget;
+    for (const target of new URLSearchParams(form).getAll('peer')) change(world, weaver, target);
+    return result(0, format.replace('%{http_code}', '200'));
+  };
+
+/** The simulated curl: tests of ports, requests to weave, and downloads of the weave script. */
 export const curl: StandIn = (machine, args) => {
   const url = URL.parse(args.at(-1) ?? '');
   const timeout = Number(optionValue(args, '-m') ?? optionValue(args, '--max-time'));
@@ -97,5 +114,7 @@ export const curl: StandIn = (machine, args) => {
       optionValue(args, '--data-urlencode') ?? '',
       optionValue(args, '-X') === 'DELETE',
     );
-  return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
+  const isAboutTargets = ['/connect', '/forget'].includes(url.pathname);
+  const request = isAboutTargets ? changeTargets(optionValue(args, '-d') ?? '') : getReport;
+  return request(machine, url, optionValue(args, '-w') ?? '', wait);
 };

@@ -28,7 +28,7 @@ it.each([
   ["the host's curl", { docker, curl: 'echo "curl $*"' }, 'curl'],
   ["the curl in weave's container", { docker }, 'docker exec weave curl'],
 ])('adds names under the whole id of their container, by %s', (_, stubs, curl) => {
-  const put = `${curl} -q -gsSf --noproxy * -m 10 -X PUT -d check-alive`;
+  const put = `${curl} -q -gsS --noproxy * -f -m 10 -X PUT -d check-alive`;
   expect(restore(stubs).stdout.trimEnd().split('\n')).toEqual([
     'weave expose 10.32.0.9/12',
     'expose 10.32.0.9/12',
@@ -54,7 +54,7 @@ it('removes a name again, and the two rules that masquerade', () => {
   expect(stdout.split('\n').filter((line) => / -D | DELETE /.test(line))).toEqual([
     `docker exec weave iptables -w -t nat -D WEAVE -s ${cidr} ! -d ${cidr} -j MASQUERADE`,
     `docker exec weave iptables -w -t nat -D WEAVE -d ${cidr} ! -s ${cidr} -j MASQUERADE`,
-    `curl -q -gsSf --noproxy * -m 10 -X DELETE -G --data-urlencode fqdn=orders.weave.local http://127.0.0.1:6784/name/${id}ffff/10.32.0.7`,
+    `curl -q -gsS --noproxy * -f -m 10 -X DELETE -G --data-urlencode fqdn=orders.weave.local http://127.0.0.1:6784/name/${id}ffff/10.32.0.7`,
   ]);
 });
 

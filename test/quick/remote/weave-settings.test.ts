@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { commandLine } from '../../../source/remote/command.ts';
-import { weaveForget } from '../../../source/remote/weave.ts';
+import { weaveReset } from '../../../source/remote/weave.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
@@ -22,8 +22,9 @@ it.each([
   const variables = '$DOCKERHUB_USER $WEAVE_VERSION $DOCKER_API_VERSION $IPTABLES_BACKEND $WEAVE_PASSWORD';
   writeFileSync(peer.weave, `#!/bin/sh\necho "$@"; echo ${variables}\n`, { mode: 0o755 });
   if (text !== null) writeFileSync(peer.environmentFile, text);
-  const line = commandLine(weaveForget(peer, ['h2']), { sudo: false });
-  expect(execFileSync('sh', ['-c', line], { encoding: 'utf8', env: { PATH: process.env.PATH } })).toBe(
-    `forget h2\n${values}\n`,
-  );
+  writeFileSync(join(path, 'systemctl'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  const line = commandLine(weaveReset(peer), { sudo: false });
+  expect(
+    execFileSync('sh', ['-c', line], { encoding: 'utf8', env: { PATH: `${path}:${process.env.PATH}` } }),
+  ).toBe(`reset\n${values}\n`);
 });

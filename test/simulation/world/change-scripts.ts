@@ -66,7 +66,13 @@ const unmark = (machine: Machine, [_state, ...names]: readonly string[]) =>
   );
 
 const systemctl: Script = (machine, args) => call(machine, 'systemctl', ...args);
-const weave: Script = (machine, args) => call(machine, 'weave', ...args.slice(4));
+
+const changeTargets: Script = async (machine, args) => {
+  const [verb = '', ...addresses] = args.slice(4);
+  const form = addresses.map((address) => `peer=${address}`).join('&');
+  const sent = await call(machine, 'curl', '-m', '25', '-d', form, `http://${args[1]}/${verb}`);
+  return sent.code === 7 ? call(machine, 'weave', verb, ...addresses) : sent;
+};
 
 const reset = async (machine: Machine, args: readonly string[]) => {
   const ended = await call(machine, 'weave', ...args.slice(4));
@@ -126,8 +132,8 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     }
     return result(code);
   },
-  'weave-connect': weave,
-  'weave-forget': weave,
+  'weave-connect': changeTargets,
+  'weave-forget': changeTargets,
   'weave-prime': (machine) =>
     Promise.race([call(machine, 'weave', 'prime'), machine.sleep(5_000).then(() => result(0))]),
   'weave-reset': reset,

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { type Result, unknownCall } from '../../../source/demo/programs/command.ts';
+import { optionValue, type Result, unknownCall } from '../../../source/demo/programs/command.ts';
 import { standIns } from '../../../source/demo/sandbox/sandbox.ts';
 import { parseEnvironmentFile } from '../../../source/host/files/environment-file.ts';
 
@@ -14,7 +14,7 @@ const watchers = new WeakMap<Machine, Watcher>();
 export const watchPrograms = (machine: Machine, watcher: Watcher): void =>
   void watchers.set(machine, watcher);
 
-/** Runs `weave`, `systemctl` or `docker` of the practice cluster. */
+/** Runs a program, such as `weave` or `systemctl`, of the practice cluster. */
 export const call = (
   machine: Machine,
   name: string,
@@ -37,8 +37,15 @@ export const passwordIn = (file: string | null): string | null =>
 const changing =
   /^(?:weave (?:launch|reset|prime|connect|forget|rmpeer|stop)|systemctl (?:enable|disable|start|stop|restart))\b/;
 
+/** Returns a call as words. A request that changes weave's targets counts as the command that it stands for. */
+function wordsOf(name: string, args: readonly string[]): readonly string[] {
+  const verb = name === 'curl' && /\/(connect|forget)$/.exec(args.at(-1) ?? '')?.[1];
+  if (!verb) return [name, ...args];
+  return ['weave', verb, ...new URLSearchParams(optionValue(args, '-d')).getAll('peer')];
+}
+
 /** Adds the call of a program to `done`, if it changes something. */
 export const noteProgram = (done: string[], on: string, name: string, args: readonly string[]): void => {
-  const words = [name, ...args].join(' ');
+  const words = wordsOf(name, args).join(' ');
   if (changing.test(words)) done.push(`${on} ${words}`);
 };

@@ -137,7 +137,6 @@ describe('right before a command runs, its script', () => {
 
   it.each<[string, (peer: HostConfig) => Command]>([
     ['reset', weaveReset],
-    ['connect', (peer) => weaveConnect(peer, '10.0.0.3')],
     ['prime', weavePrime],
     ['restart', unitAndWeaveRestart],
   ])("gives weave %s a Docker in /usr/local/bin, and none of the login's variables", (_, command) => {

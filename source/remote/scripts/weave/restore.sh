@@ -18,16 +18,14 @@
 
 . ./lib/keep.sh
 . ./lib/start-units.sh
+. ./lib/weave-curl.sh
 
 set -f
 
 process_format=$1 state=$2
 
 # request CURL-ARGUMENT...: asks weave. `weave dns-add` would start a container for each name, which takes a second.
-request() {
-  if command -v curl >/dev/null; then prefix=; else prefix="gated docker exec $container"; fi
-  $prefix curl -q -gsSf --noproxy '*' -m 10 "$@"
-}
+request() { weave_curl -f -m 10 "$@"; }
 
 # Waits for weave, since some units are active before it runs. Sets $held to ` HOLDER=CIDR` for each address here.
 await_weave() {
