@@ -4,7 +4,8 @@ import { isConfirmed } from './consent.ts';
 import type { Run } from './run.ts';
 
 // An edit that restarts nothing goes to one peer first. Once it is verified there, the other peers get it at once,
-// as a batch. Each peer keeps its own step, with its own checks, log entries, result and undo.
+// as a batch. Each peer keeps its own step, with its own checks, log entries, result and undo. What only follows such an
+// edit (`askedWith`) goes to all peers at once.
 
 /** Returns the name that the steps of one batch share, such as `list`. Undefined if the step is in no batch. */
 const batchNameOf = (step: Step | undefined): string | undefined => commandOf(step)?.batch;
@@ -23,7 +24,8 @@ const hasWorkedOnOnePeer = ({ procedure, saved, phases }: Run, batch: string): b
 export const batchCandidates = (run: Run, step: Step): readonly Step[] => {
   const { procedure, saved, sent } = run;
   const batch = batchNameOf(step);
-  if (batch === undefined || !isConfirmed(run, step) || !hasWorkedOnOnePeer(run, batch)) return [];
+  if (batch === undefined || !isConfirmed(run, step)) return [];
+  if (!step.group?.askedWith && !hasWorkedOnOnePeer(run, batch)) return [];
   const candidates: Step[] = [];
   for (const [index, later] of procedure.steps(saved).entries()) {
     if (index <= run.at) continue;

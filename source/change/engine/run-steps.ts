@@ -176,8 +176,8 @@ export const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUp
 };
 
 /**
- * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional,
- * otherwise only `step`.
+ * Returns the steps that a skip applies to: all of its group that are offered for one confirmation if each is
+ * optional, otherwise only `step`.
  */
 export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
   // A peer that is not stopped needs no preparation, no reboot and no start.
@@ -188,7 +188,10 @@ export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
       .slice(run.at)
       .filter(({ on }) => on === step.on);
   const phase = run.phases[run.at];
-  const offered = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.question.steps.has(id));
+  const offered = allSteps(run).filter(
+    ({ id, group }) =>
+      phase?.phase === 'ready' && phase.question.steps.has(id) && group?.askedWith === step.group?.askedWith,
+  );
   if (offered.length === 0) return [step];
   const areAllOptional = offered.every((member) => optionalReason(member, run.context) !== null);
   return areAllOptional ? offered : [step];

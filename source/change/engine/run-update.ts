@@ -3,7 +3,7 @@ import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { Outcome } from '../../remote/command.ts';
-import type { Step } from '../steps/step.ts';
+import { type Step, shareQuestion } from '../steps/step.ts';
 import type { Detour, PhaseOf, Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
 /** The result of a transition: the next state of the run, and the effects to perform. */
@@ -82,8 +82,8 @@ export const withSavedState = (run: Run, saved: Run['saved']): Run => ({
   phases: run.procedure.steps(saved).map((_, at) => run.phases[at] ?? { phase: 'waiting' }),
 });
 
-/** Returns the steps that can be confirmed together with this one: the later ones of its group that were never sent. */
-export const restOfGroup = (run: Run, { group }: Step): readonly Step[] =>
+/** Returns the steps that can be confirmed together with this one: the later ones of its question that were never sent. */
+export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
   allSteps(run)
     .slice(run.at + 1)
-    .filter((later) => group !== undefined && later.group?.id === group.id && !run.sent.has(later.id));
+    .filter((later) => shareQuestion(step, later) && !run.sent.has(later.id));

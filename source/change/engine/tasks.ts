@@ -1,6 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
-import { formatDuration } from '../../base/text/formatting.ts';
-import type { Message } from '../../base/text/message.ts';
+import { formatDuration, lowerFirst } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
@@ -65,9 +65,14 @@ export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
   return !coversOneOfSeveralHosts;
 };
 
-/** Returns one title for steps of the same group: that of the group, or else that of the first. */
-export const stepsTitle = (run: Run, steps: readonly Step[]): Message => {
-  const [first] = steps;
+/** Returns one title for the steps of a task or a question: that of the first one's group, or else its own. */
+export const stepsTitle = (run: Run, given: readonly Step[]): Message => {
+  const [first] = given;
+  const following = given.filter(({ group }) => group?.askedWith && group.id !== first?.group?.id);
+  const steps = given.filter((step) => !following.includes(step));
+  // The title of one host's step would hide that the question is also about others.
+  if (hostCount(steps) === 1 && hostCount(given) > 1)
+    return msg`${stepsTitle(run, steps)}, then ${lowerFirst(stepsTitle(run, following))}`;
   const all = [...new Set(steps.flatMap(stepHosts))];
   // A step for several hosts at once stays in its task if one of them is left out.
   const present = steps.some(({ on }) => on === null) ? withoutLeftOutHosts(run, all) : all;
@@ -85,9 +90,10 @@ const taskNote = (steps: readonly Step[], phases: readonly StepPhase[]): string 
     .filter((state) => state.phase === 'done')
     .reduce((sum, done) => sum + (done.took ?? 0), 0);
   if (took > 0 && finishedCount === steps.length) return formatDuration(Math.max(1_000, took));
-  // If `optional` is a function, the step is optional only in some states of the hosts.
+  // If `optional` is a function, the step is optional only in some states of the hosts. One without a question of
+  // its own offers no skip.
   const areAlwaysOptional = steps.every(
-    ({ optional }) => optional !== undefined && typeof optional !== 'function',
+    ({ optional, group }) => optional !== undefined && typeof optional !== 'function' && !group?.askedWith,
   );
   return isWaiting && areAlwaysOptional ? 'optional' : '';
 };

@@ -100,6 +100,8 @@ export type Step = {
     readonly label?: (hosts: number) => Message;
     /** What the prompt to confirm the group says in place of the first step's `why`. */
     readonly why?: Message;
+    /** The id of the group right before it, whose question also covers this one. It stays a task of its own. */
+    readonly askedWith?: string;
     /**
      * Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at
      * once.
@@ -180,6 +182,10 @@ export const maintenanceOf = (step?: Step) =>
   step?.action.kind === 'human' && step.action.maintenance && step.on !== null
     ? { ...step.action.maintenance, host: step.on }
     : undefined;
+
+/** Whether one question can cover both steps. */
+export const shareQuestion = ({ group: a }: Step, { group: b }: Step): boolean =>
+  a !== undefined && b !== undefined && (a.askedWith ?? a.id) === (b.askedWith ?? b.id);
 
 /** Whether the step stops or restarts weave. */
 export function stopsWeave(step: Step): boolean {
