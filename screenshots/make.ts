@@ -73,7 +73,6 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
     'The same change on 5 peers is one question.',
     'add-3-update-peers',
   );
-  await question(/^Connect/, 'Each step says how to undo it.');
   await walk(screen);
   const done = await seen(screen, /healthy +quorum ok: 6 of 6.*lock free/, 'add-4-done');
   frame(done, 6, 'The final check has passed: 6 of 6 peers are linked.');

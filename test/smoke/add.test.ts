@@ -7,7 +7,7 @@ import {
   wholeRange,
 } from '../support/change/change-journey.ts';
 
-it('adds a sixth peer with at most 8 keys, of which 4 confirm a step', { timeout: 300_000 }, async () => {
+it('adds a sixth peer with at most 7 keys, of which 3 confirm a step', { timeout: 300_000 }, async () => {
   const { demo, screen, end } = await openJourney({ scenario: 'healthy' });
   try {
     await screen.until(/quorum ok: 5 of 5/);
@@ -15,8 +15,8 @@ it('adds a sixth peer with at most 8 keys, of which 4 confirm a step', { timeout
     await screen.until(/▸ .*127\.77\.0\.16/);
     screen.type('\r');
     const { keys, steps } = await walk(screen);
-    expect(keys + 2).toBeLessThanOrEqual(8);
-    expect(steps).toBeLessThanOrEqual(4);
+    expect(keys + 2).toBeLessThanOrEqual(7);
+    expect(steps).toBeLessThanOrEqual(3);
     const list = [1, 2, 3, 4, 5, 6].map((n) => `127.77.0.1${n}`);
     for (const address of list)
       expect(environmentFile(demo, address)).toBe(`PEERS="${list.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);

@@ -11,7 +11,7 @@ import { allSteps, askedRun } from '../engine/run-update.ts';
 import { buildTasks, stepsTitle, tasksToConfirm } from '../engine/tasks.ts';
 import { formatStepHosts } from '../engine/titles.ts';
 import { beginsJob } from '../steps/job.ts';
-import { type Step, stepCommands } from '../steps/step.ts';
+import { type Step, shareQuestion, stepCommands } from '../steps/step.ts';
 import { collapsedFileLines, effectLines, withPreparations } from './effects.ts';
 import {
   type DraftLine,
@@ -131,11 +131,15 @@ function coveredSteps(run: Run): readonly (readonly Step[])[] {
   const current = tasks.find(({ last: lastStepIndex }) => lastStepIndex >= run.at);
   if (current === undefined) return [];
   const all = allSteps(run);
-  return [current.steps.filter((step) => all.indexOf(step) >= run.at)];
+  const rest = current.steps.filter((step) => all.indexOf(step) >= run.at);
+  const askedAlong = tasks.filter(
+    ({ first, steps: [later] }) => first > current.last && later && rest[0] && shareQuestion(rest[0], later),
+  );
+  return [rest, ...askedAlong.map(({ steps }) => steps)];
 }
 
 /**
- * Builds the page that shows what the rest of the current task does, first for people and then exactly as it
+ * Builds the page that shows what the rest of the current question does, first for people and then exactly as it
  * is sent. While the run is at its first step, the page covers all tasks that the operator confirms.
  * `output`: what the change's commands have printed so far.
  */

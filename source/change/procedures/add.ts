@@ -5,7 +5,7 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { joinCluster } from '../steps/join.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
-import { updatePeerLists } from '../steps/peer-lists.ts';
+import { askedWithLists, updatePeerLists } from '../steps/peer-lists.ts';
 import { hostAddresses } from '../steps/step.ts';
 import { joinParams } from './params/cluster-address.ts';
 
@@ -39,7 +39,7 @@ const buildChecklist = ({
       ...join.configure(saved),
       ...join.start(saved),
       ...updatePeerLists(run, members, { add: ids }, saved),
-      ...join.connect(saved),
+      ...askedWithLists(join.connect(saved)),
       finalCheck({
         why: `${isSingle ? 'The' : 'A'} new peer gets addresses when its first container asks for one.`,
         preconditions: [...join.finalChecks, warnOfOutdatedPeerLists()],

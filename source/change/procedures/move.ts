@@ -28,6 +28,7 @@ import type { SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { finalCheck, preCheck, step } from '../steps/builders.ts';
 import { replaceInPeerListStep } from '../steps/correct-peer-lists.ts';
+import { askedWithLists } from '../steps/peer-lists.ts';
 import { hostAddresses, requireHost, type Step } from '../steps/step.ts';
 import type { ChangeScope } from '../steps/turn.ts';
 import { undoByCommands } from '../steps/undo.ts';
@@ -144,7 +145,7 @@ const buildChecklist = ({
         scopeOf(saved),
       ),
       ...hosts.map((peer) => replaceInPeerListStep(runId, peer, params)),
-      ...hosts.flatMap((peer) => redialSteps(peer, moved)),
+      ...askedWithLists(hosts.flatMap((peer) => redialSteps(peer, moved))),
       ...leftoverSteps(id, scopeOf(saved)),
       ...debtSteps(id, scopeOf(saved)),
       finalCheck({

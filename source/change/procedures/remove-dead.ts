@@ -14,7 +14,7 @@ import { defineProcedure } from '../procedure.ts';
 import { removalState } from '../saved-state.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
-import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { askedWithLists, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import {
   addTombstoneStep,
@@ -63,7 +63,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ),
       ...dead.steps(saved),
       ...unlistSteps(plan, saved),
-      ...forgetSteps(plan, saved),
+      ...askedWithLists(forgetSteps(plan, saved)),
       dead.disableAgain,
       ...(removalState.read(saved).resetHost ? retireFilesSteps(plan, saved) : []),
       finalCheck({

@@ -14,10 +14,9 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { describeAftermath } from '../steps/aftermath.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { leaveCluster } from '../steps/leave.ts';
-import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { askedWithLists, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses } from '../steps/step.ts';
-import { tidyUp } from '../steps/tidy-up.ts';
 
 /** Builds the steps that remove the last peer. No other can verify the result, so the host itself must show it. */
 function lastPeerChecklist(plan: TargetedInput): Checklist {
@@ -78,7 +77,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ),
       leave.turn(saved),
       ...unlistSteps(plan, saved),
-      ...tidyUp(forgetSteps(plan, saved), retireFilesSteps(plan, saved)),
+      ...askedWithLists(forgetSteps(plan, saved)),
+      ...retireFilesSteps(plan, saved),
       leave.finalStep(saved, [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()]),
     ],
   };

@@ -10,10 +10,9 @@ import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { shownAfter } from '../steps/look-ahead.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
-import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { askedWithLists, captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses } from '../steps/step.ts';
-import { tidyUp } from '../steps/tidy-up.ts';
 import { replaceParams } from './params/peer-name.ts';
 
 /**
@@ -74,7 +73,8 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
           (context) => lookUpHost(context, step.on ?? '').container?.status === 'absent',
         ),
       ),
-      ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), retireFilesSteps(plan, saved)),
+      ...askedWithLists([...forgetSteps(afterJoin, saved), ...join.connect(saved)]),
+      ...retireFilesSteps(plan, saved),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),
     ],
   };

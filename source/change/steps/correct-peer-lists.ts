@@ -11,6 +11,7 @@ import { peerListEditable } from '../checks/membership/peer-lists.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { perPeerFields, step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
+import { LIST_GROUP } from './peer-lists.ts';
 import type { Step } from './step.ts';
 
 // Steps that repair PEERS. `heal` adds the members that a list lacks, and `move` replaces the old address of a host.
@@ -53,7 +54,7 @@ const correctPeerListStep = (
     },
   );
   return step({
-    ...perPeerFields('list', on, (who) => msg`Correct PEERS on ${who}`, 'correct PEERS'),
+    ...perPeerFields(LIST_GROUP, on, (who) => msg`Correct PEERS on ${who}`, 'correct PEERS'),
     why: 'Nothing restarts. Weave reads the file at its next start.',
     preconditions: [...canRunAsRoot(on), peerListEditable(on)],
     action,

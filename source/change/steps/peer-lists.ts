@@ -32,6 +32,13 @@ import { undoByCommands } from './undo.ts';
 // A peer knows the others in two ways. PEERS, in its environment file, counts at the next start of weave. The "targets"
 // of the running weave are changed by `weave connect` and `weave forget`.
 
+/** The group of the steps that edit PEERS. */
+export const LIST_GROUP = 'list';
+
+/** Returns steps that change the targets right after an edit of PEERS, whose question covers them. */
+export const askedWithLists = (steps: readonly Step[]): readonly Step[] =>
+  steps.map((one) => ({ ...one, group: one.group && { ...one.group, askedWith: LIST_GROUP } }));
+
 /** The hosts that a change adds to PEERS, and the one that it removes. */
 type MemberChange = { readonly add?: readonly HostAddress[]; readonly remove?: HostAddress };
 
@@ -104,7 +111,7 @@ const updatePeerListStep = (
     label: 'update PEERS',
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
-    group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
+    group: { id: LIST_GROUP, title: (hosts) => `Update PEERS on ${hosts} peers` },
     optional: manualEditReason,
     ifLeftOut: awayReason,
     preconditions: [readsOnlyFiles(peerListEditable(on, isAlone))],

@@ -1,7 +1,7 @@
 import { joinMessages } from '../../base/text/message.ts';
 import type { Step } from './step.ts';
 
-// A change may end with optional work of several kinds, such as `weave forget` on each peer and renaming a file.
+// A change may end with optional work of several kinds, such as `weave forget` and `weave connect` on each peer.
 // Putting their steps into one group lets the operator confirm or skip them all at once.
 
 /**

@@ -106,6 +106,9 @@ export const curl: StandIn = (machine, args) => {
   const wait = () => machine.sleep(timeout * 1000);
   if (url?.protocol === 'telnet:') return testPort(machine, url, optionValue(args, '-w') ?? '', wait);
   if (url?.protocol === 'https:') return download(machine, url);
+  // A rehearsal keeps the WEAVE_HTTP_ADDR of the real hosts, so any address counts as the control port.
+  if (url?.pathname === '/connect' || url?.pathname === '/forget')
+    return changeTargets(optionValue(args, '-d') ?? '')(machine, url, optionValue(args, '-w') ?? '', wait);
   if (url?.hostname !== '127.0.0.1' || !['6782', '6784'].includes(url.port)) return unknownCall('curl', args);
   if (url.pathname.startsWith('/name/'))
     return changeName(
@@ -114,7 +117,5 @@ export const curl: StandIn = (machine, args) => {
       optionValue(args, '--data-urlencode') ?? '',
       optionValue(args, '-X') === 'DELETE',
     );
-  const isAboutTargets = ['/connect', '/forget'].includes(url.pathname);
-  const request = isAboutTargets ? changeTargets(optionValue(args, '-d') ?? '') : getReport;
-  return request(machine, url, optionValue(args, '-w') ?? '', wait);
+  return getReport(machine, url, optionValue(args, '-w') ?? '', wait);
 };

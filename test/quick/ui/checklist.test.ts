@@ -18,9 +18,9 @@ it('shows a wrapped step with its host or not at all, at any height', () => {
     return checklist?.lines.map(plainText).join('\n') ?? '';
   };
   const checklists = Array.from({ length: 15 }, (_, lineCount) => checklistOf(lineCount));
-  const withStep = checklists.filter((text) => text.includes('Connect'));
+  const withStep = checklists.filter((text) => text.includes('Test traffic of'));
   expect(withStep).not.toEqual([]);
-  for (const text of withStep) expect(text).toMatch(/Connect 5 peers to +optional\n +h6/);
+  for (const text of withStep) expect(text).toMatch(/Test traffic of +automatic\n +h6/);
 });
 
 it.each([

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { followScreens } from '../../support/change/follow-screens.ts';
+import { answerHostByHost, followScreens } from '../../support/change/follow-screens.ts';
 import { ask, expectMentions, type Incident } from '../incident.ts';
 
 /** Hosts that would make `add` fail halfway, or undo its work. */
@@ -41,6 +41,10 @@ export const unfitHost: Incident = {
     await followScreens(screen, {
       isOver: (text) => /┏━ (?:done|finished)/.test(text),
       twists: [
+        {
+          isDue: (box) => /^your decision.*Update PEERS on 2 peers/.test(box),
+          happens: () => answerHostByHost(screen, /^Connect/),
+        },
         {
           isDue: (box) => /^your decision.*Connect 2 peers/.test(box),
           happens: () => h2.run('cp /root/managed /etc/sysconfig/weave'),

@@ -103,16 +103,14 @@ const updated = ({ service }: At): number =>
   service.change().ran.filter((step) => step.startsWith('list:')).length;
 
 describe('a plan', () => {
-  it('leads to the end of adding a peer in seven keys, of which four confirm a step', () =>
+  it('leads to the end of adding a peer in six keys, of which three confirm a step', () =>
     withConsole(async (at) => {
       await toGroup(at);
       await at.screen.press('y');
-      await at.asks('Connect 5 peers to h6?');
-      await at.screen.press('y');
       await at.asks('Add h6: done.');
-      expect(at.service.change().sent).toHaveLength(4);
+      expect(at.service.change().sent).toHaveLength(3);
       expect(at.service.change().ran).toHaveLength(12);
-      expect(at.screen.pressed()).toBe(7);
+      expect(at.screen.pressed()).toBe(6);
       await at.screen.press('c');
       await at.sees('copied');
       const record = buildChangeRecord(at.service.change().snapshot().log);
@@ -244,10 +242,10 @@ describe('a confirmation', () => {
       await at.screen.press('y');
       await at.sees('Read to the end first');
       expect(updated(at)).toBe(0);
-      for (let line = 0; line < 8; line += 1) await at.screen.press('j');
+      for (let line = 0; line < 12; line += 1) await at.screen.press('j');
       await at.sees('y  update PEERS on 5 peers');
       await at.screen.press('y');
-      await at.asks('Connect 5 peers to h6?');
+      await at.asks('Add h6: done.');
       expect(updated(at)).toBe(5);
     }));
 
@@ -272,7 +270,7 @@ describe('a confirmation', () => {
       await at.screen.press('z');
       await at.sees('z does nothing here');
       await at.screen.press('y');
-      await at.asks('Connect 5 peers to h6?');
+      await at.asks('Add h6: done.');
       expect(at.screen.text()).not.toContain('z does nothing here');
     }));
 

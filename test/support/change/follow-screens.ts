@@ -96,3 +96,13 @@ export async function followScreens(screen: Keyboard, following: Following): Pro
     await screen.until((now) => question(now) !== question(text), 2_000).catch(() => {});
   }
 }
+
+/** Answers the question on the screen for one host at a time, until a question begins with `next`. */
+export async function answerHostByHost(screen: Keyboard, next: RegExp): Promise<void> {
+  for (;;) {
+    const asked = boxOf(await screen.until((now) => boxOf(now).title === 'your decision', 120_000));
+    if (next.test(asked.says)) return;
+    screen.type('1');
+    await screen.until((now) => boxOf(now).says !== asked.says, 2_000).catch(() => {});
+  }
+}

@@ -11,7 +11,7 @@ import { handoverFromLock } from '../../../source/change/history/handover.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
 import { procedures, runningChange } from '../../../source/change/procedures/index.ts';
 import { testScope } from '../../../source/change/steps/reads.ts';
-import { trafficOf } from '../../../source/change/steps/step.ts';
+import { shareQuestion, trafficOf } from '../../../source/change/steps/step.ts';
 import type { HostAddress } from '../../../source/host/inventory.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
 import type { LockRecord } from '../../../source/lock/record.ts';
@@ -249,7 +249,7 @@ export function playChange(
             confirmationId: at.confirmationId,
             ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
             // A step that is confirmed with its group never gets a question of its own.
-            group: phase !== 'ready' || step.group?.id !== wanted?.group?.id,
+            group: phase !== 'ready' || !wanted || !shareQuestion(step, wanted),
           });
         else if (at?.phase === 'running') change.ends();
         else if (at?.phase === 'blocked' && step !== undefined)

@@ -214,7 +214,7 @@ it('no script has a call of Docker beside the gate', () => {
 });
 
 it.each([
-  ['weave', ['status'], 69],
+  ['weaveTargets', ['connect', 'h3'], 69],
   ['weaveWipe', ['reset', '--force'], 76],
   ['weaveRevive', ['start', 'web', '', 'attach', 'db', ''], 1],
   ['imagesPull', ['weaveworks/weave:2.8.1'], 78],
@@ -224,6 +224,7 @@ it.each([
     systemctl: `case $1 in show) echo ${STOPPED} ;; *) echo /run/docker.sock docker.socket docker.service ;; esac`,
     docker: 'touch {}/called',
     weave: 'touch {}/called',
+    curl: 'exit 7',
   });
   onTestFinished(host.remove);
   const result = host.run(reads('probe', scripts[name], ['weave', '', '', 'weave', ...args], 1000));

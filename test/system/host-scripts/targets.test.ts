@@ -98,6 +98,7 @@ describe('the request of weave connect and weave forget', () => {
     await close();
     expect(await run(connect(peer))).toMatchObject({
       code: 0,
+      stderr: '',
       requests: [],
       called: 'weave connect 10.0.0.3',
     });

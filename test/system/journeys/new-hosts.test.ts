@@ -27,7 +27,7 @@ it('adds two hosts that are typed into the list, with one question for all files
   await screen.until(/Address: h4 127\.77\.0\.15_/);
   screen.type('\r');
   await screen.until(/Add h4 .* h5 .*\?/);
-  expect((await walk(screen)).steps).toBe(5);
+  expect((await walk(screen)).steps).toBe(4);
   const members = addresses(1, 2, 3, 4, 5);
   expect(await statusAfter(demo)).toMatchObject(healthy(members));
   for (const address of members)

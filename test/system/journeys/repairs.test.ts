@@ -10,6 +10,7 @@ import {
   walk,
 } from '../../support/change/change-journey.ts';
 import { addresses } from '../../support/change/change-test.ts';
+import { answerHostByHost } from '../../support/change/follow-screens.ts';
 import { moveOf } from '../../support/change/moved-host.ts';
 import { openScreen } from '../../support/program/pty.ts';
 import { fullOnly } from '../../support/runner/depth.ts';
@@ -46,7 +47,7 @@ describe('a person who presses the key that a finding offers', () => {
     screen.type('M');
     await screen.until(/Trust the host key of \S+127\.78\.0\.15/);
     screen.type('y');
-    expect((await walk(screen)).steps).toBe(2);
+    expect((await walk(screen)).steps).toBe(1);
     expect(await statusAfter(demo)).toMatchObject(healthy([...addresses(4), moveOf(demo).to]));
   });
 });
@@ -63,7 +64,8 @@ it(
     screen.type('M');
     await screen.until(/Trust the host key/);
     screen.type('y');
-    await walk(screen, { upTo: /Update the connections/ });
+    await walk(screen, { upTo: /^Correct PEERS/ });
+    await answerHostByHost(screen, /^Update the connections/);
     screen.kill();
     await screen.ended;
     writeFileSync(knownHosts, before);

@@ -2,11 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import { firstAddress } from '../../simulation/world/addresses.ts';
 import { healthy, summarizeStatus } from '../../support/change/change-journey.ts';
-import { boxText, followScreens } from '../../support/change/follow-screens.ts';
+import { answerHostByHost, boxText, followScreens } from '../../support/change/follow-screens.ts';
 import { type MemoryOptions, openMemorySite } from '../../support/change/memory-site.ts';
 import { sampleEvery } from '../../support/runner/depth.ts';
 import { openMemoryScreen } from '../../support/screens/memory-screen.tsx';
 import { changeByCommand } from '../advice/starts.ts';
+
+/** The twist after which the connections have a question of their own. */
+const HOST_BY_HOST = 'host by host';
 
 type Situation = {
   readonly name: string;
@@ -31,7 +34,10 @@ const situations: readonly Situation[] = [
   {
     name: 'the new host dies at the end of its addition',
     command: 'add h6',
-    twists: [[/your decision.*Connect 5 peers/, 'off h6']],
+    twists: [
+      [/your decision.*Update PEERS on 5/, HOST_BY_HOST],
+      [/your decision.*Connect 5 peers/, 'off h6'],
+    ],
     peers: [1, 2, 3, 4, 5],
     says: [/finished, but its host is lost/, /If h6 is dead for good: weave-console remove-dead/],
   },
@@ -140,6 +146,7 @@ const situations: readonly Situation[] = [
     name: 'the network is cut for a while during an addition',
     command: 'add h6',
     twists: [
+      [/your decision.*Update PEERS on 5/, HOST_BY_HOST],
       [/your decision.*Connect 5 peers/, 'cut'],
       [/no (?:direct )?link/i, 'heal'],
     ],
@@ -171,7 +178,10 @@ describe('the screens lead to a healthy cluster when', () => {
       isOver: (text) => goal.test(text),
       twists: twists.map(([when, what]) => ({
         isDue: (box) => when.test(box),
-        happens: () => (what.length === 1 ? screen.type(what) : site.complete(faults.run(what))),
+        happens: () => {
+          if (what === HOST_BY_HOST) return answerHostByHost(screen, /^Connect/);
+          return what.length === 1 ? screen.type(what) : site.complete(faults.run(what));
+        },
       })),
     });
 

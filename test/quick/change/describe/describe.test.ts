@@ -34,8 +34,10 @@ it('asks for those hosts of a group at once that were shown together', () => {
     'Update PEERS on 4 peers?',
     'update PEERS on 4 peers, all at once after the first',
   ]);
-  expect(asks(...['h2', 'h3', 'h4', 'h5'].map((name) => `list:${host(name)}`))[1]).toMatch(
-    /^add .* to PEERS on h1$/,
+  const laterLists = five.slice(1).map((name) => `list:${host(name)}`);
+  expect(asks(...laterLists)[0]).toBe('Add h6 to PEERS on h1, then connect 5 peers to h6?');
+  expect(asks(...laterLists, ...five.map((name) => `connect:${host(name)}`))[1]).toBe(
+    'add h6 to PEERS on h1',
   );
 });
 
@@ -83,7 +85,7 @@ it('sums up only what was changed, without the step that was skipped on all host
   const { run, steps, now, log } = change.until('end', 'done').snapshot();
   const said = describeChange(run, steps, now, { log }).lines.map(({ text }) => text);
   expect(said.find((text) => text.startsWith('Steps run'))).not.toContain('Disconnect');
-  expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Tidy up$/);
+  expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Disconnect 5 peers from h3$/);
 });
 
 it.each([

@@ -26,17 +26,16 @@ const refused: Outcome = { kind: 'exited', code: 65, stdout: '', stderr: '', too
 
 describe('an edit that restarts nothing', () => {
   it.each([
-    ['list', add, ['h2', 'h3', 'h4', 'h5']],
-    ['connect', add, ['h2', 'h3', 'h4', 'h5']],
-    ['forget', remove, ['h2', 'h4', 'h5', 'h6']],
-  ])('%s goes to one peer, then to the others at once, and is verified on each', (edit, open, others) => {
-    const id = (name: string) => `${edit}:${host(name)}`;
-    const change = open().until(id('h1'), 'running');
-    expect(stepsIn(change, 'running')).toEqual([id('h1')]);
-    change.until(id('h2'), 'running');
-    expect(stepsIn(change, 'running')).toEqual(others.map(id));
+    ['list', 'to one peer, then to the others at once', add, [['h1'], ['h2', 'h3', 'h4', 'h5']]],
+    ['connect', 'to all peers at once', add, [five]],
+    ['forget', 'to all peers at once', remove, [['h1', 'h2', 'h4', 'h5', 'h6']]],
+  ])('%s goes %s, and is verified on each', (edit, _, open, rounds) => {
+    const id = (name = '') => `${edit}:${host(name)}`;
+    const change = open();
+    for (const names of rounds)
+      expect(stepsIn(change.until(id(names[0]), 'running'), 'running')).toEqual(names.map(id));
     const { log } = change.until('end', 'done').snapshot();
-    for (const step of others.map(id)) {
+    for (const step of rounds.flat().map(id)) {
       const kinds = log.filter((entry) => 'step' in entry && entry.step === step).map(({ kind }) => kind);
       expect(kinds.toSorted()).toEqual(['arrived', 'intent', 'outcome', 'verified']);
     }
@@ -123,5 +122,35 @@ describe('an edit that restarts nothing', () => {
     expect([stepsIn(change, 'ready'), change.ran]).toEqual([[list('h4')], []]);
     change.until(`connect:${host('h1')}`, 'ready');
     expect(change.ran).toEqual([list('h4')]);
+  });
+});
+
+describe('the question about PEERS', () => {
+  const connects = five.map((name) => `connect:${host(name)}`);
+  const questions = (change: PlayedChange) =>
+    change.snapshot().log.flatMap((entry) => (entry.kind === 'intent' && entry.confirmed?.question) || []);
+
+  it.each([
+    ['connect', add, ['Configure h6?', 'Start weave on h6?', 'Update PEERS on 5 peers?']],
+    [
+      'forget',
+      remove,
+      ['Disable and reset weave on h3?', 'Update PEERS on 5 peers?', 'Delete PEERS and the password on h3?'],
+    ],
+  ])('also covers the %s that follows', (_, open, asked) => {
+    expect(questions(open().until('end', 'done'))).toEqual(asked);
+  });
+
+  it('covers no connect if it is answered for one peer at a time', () => {
+    const change = add().until(`connect:${host('h1')}`, 'ready');
+    expect(change.ran.filter((id) => connects.includes(id))).toEqual([]);
+    expect(questions(change.until('end', 'done')).at(-1)).toBe('Connect 5 peers to h6?');
+  });
+
+  it('sends no connect while an edit has failed', () => {
+    const change = add().until(list('h2'), 'running');
+    change.ends(undefined, { [list('h5')]: refused });
+    change.pass(60);
+    expect(change.ran.at(-1)).toBe(list('h5'));
   });
 });

@@ -120,9 +120,13 @@ it('says what may have run, and what was typed for it', () => {
 });
 
 it.each([
-  [true, ['h1', 'h2', 'h3', 'h4', 'h5']],
-  [false, ['h1']],
-])('has the lines, the file and the hosts that were confirmed; for all: %s', (group, hosts) => {
+  [
+    true,
+    ['h1', 'h2', 'h3', 'h4', 'h5'],
+    ['$ weave connect 10.77.0.16', "Its request goes straight to weave's control port."],
+  ],
+  [false, ['h1'], null],
+])('has the lines, the file and the hosts that were confirmed; for all: %s', (group, hosts, connect) => {
   const change = changes.group();
   const screen = shownOf(change);
   change.send({ kind: 'confirmed', confirmationId: change.snapshot().run.lastNumber, group });
@@ -130,9 +134,9 @@ it.each([
   const lines = [expect.stringMatching(/^- PEERS/), expect.stringMatching(/^\+ PEERS/)];
   expect(confirmed).toMatchObject({
     who: 'ops1@bastion',
-    shown: [{ hosts, file: '/etc/sysconfig/weave', lines }],
+    shown: [{ hosts, file: '/etc/sysconfig/weave', lines }, ...(connect ? [{ hosts, lines: connect }] : [])],
   });
-  for (const text of [confirmed?.question, ...(confirmed?.shown[0]?.lines ?? [])])
+  for (const text of [confirmed?.question, ...(confirmed?.shown.flatMap((one) => one.lines) ?? [])])
     expect(screen).toContain(text);
 });
 

@@ -77,7 +77,7 @@ it('names each new host in the plan, and starts one after the other', () => {
     '3  Start weave on h7',
     '4  Start weave on h8',
     '5  Update PEERS on 5 peers',
-    '6  Connect 5 peers to h6 h7 h8 (optional)',
+    '6  Connect 5 peers to h6 h7 h8',
   ]);
 });
 
