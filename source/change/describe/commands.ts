@@ -8,10 +8,10 @@ import { scripts } from '../../remote/scripts.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps, askedRun } from '../engine/run-update.ts';
-import { buildTasks, stepsTitle, tasksToConfirm } from '../engine/tasks.ts';
-import { formatStepHosts } from '../engine/titles.ts';
 import { beginsJob } from '../steps/job.ts';
 import { type Step, shareQuestion, stepCommands } from '../steps/step.ts';
+import { buildTasks, stepsTitle, tasksToConfirm } from '../tasks/tasks.ts';
+import { formatStepHosts } from '../tasks/titles.ts';
 import { collapsedFileLines, effectLines, withPreparations } from './effects.ts';
 import {
   type DraftLine,

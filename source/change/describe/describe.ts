@@ -9,13 +9,13 @@ import { hasConsent } from '../engine/consent.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run, RunLock, StepPhase } from '../engine/run.ts';
-import { currentTask, hostCount } from '../engine/tasks.ts';
-import { renderForRun } from '../engine/titles.ts';
 import { currentOutages } from '../history/outages.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages, describeOpenState } from '../outages/describe.ts';
 import { hostAddresses, type Step } from '../steps/step.ts';
+import { currentTask, hostCount } from '../tasks/tasks.ts';
+import { renderForRun } from '../tasks/titles.ts';
 import { blockedState, type LikelyCause } from './blocked.ts';
 import {
   drainWait,

@@ -6,8 +6,6 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { stepCommand } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { hostCount } from '../engine/tasks.ts';
-import { formatStepHosts, renderForRun } from '../engine/titles.ts';
 import {
   commandOf,
   isAlreadyDone,
@@ -17,6 +15,8 @@ import {
   stepCommands,
   stepDiff,
 } from '../steps/step.ts';
+import { hostCount } from '../tasks/tasks.ts';
+import { formatStepHosts, renderForRun } from '../tasks/titles.ts';
 import {
   type DraftLine,
   indentedLine,

@@ -13,9 +13,9 @@ import { canEndWork, rebootStage, WORK_IS_DONE } from '../engine/maintenance.ts'
 import { currentUnresolvedChecks, waitingResults } from '../engine/preconditions.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
-import { buildTasks } from '../engine/tasks.ts';
 import { movesDuring } from '../history/next-steps.ts';
 import { maintenanceOf, provedHost, type Step, startsWeave, stopsWeave } from '../steps/step.ts';
+import { buildTasks } from '../tasks/tasks.ts';
 import {
   indentedLine,
   leaveAction,

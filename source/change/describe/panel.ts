@@ -11,8 +11,8 @@ import {
   isSafeToAbandon,
   needsNoResume,
 } from '../engine/stop-rules.ts';
-import { runNames } from '../engine/titles.ts';
 import { provedHost, type Step } from '../steps/step.ts';
+import { runNames } from '../tasks/titles.ts';
 import { skipReason } from './skip-reason.ts';
 
 // The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are

@@ -5,10 +5,10 @@ import { fillLines } from '../../base/text/wrap-message.ts';
 import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import type { Run } from '../engine/run.ts';
-import { buildTasks, type Task, tasksToConfirm } from '../engine/tasks.ts';
-import { fullTitle, renderForRun } from '../engine/titles.ts';
 import { fitRow } from '../row.ts';
 import { commandOf, hostAddresses, maintenanceOf, optionalReason, type Step } from '../steps/step.ts';
+import { buildTasks, type Task, tasksToConfirm } from '../tasks/tasks.ts';
+import { fullTitle, renderForRun } from '../tasks/titles.ts';
 import { commandTexts, shownPath } from './effects.ts';
 import {
   cancelAction,

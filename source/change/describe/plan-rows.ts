@@ -11,11 +11,11 @@ import { hostsReachedThrough } from '../checks/network/jump-host.ts';
 import { jointOutageIn, outagesOf } from '../engine/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { buildTasks } from '../engine/tasks.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
 import { listOrCount, type Row } from '../row.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
 import { hostAddresses, maintenanceOf } from '../steps/step.ts';
+import { buildTasks } from '../tasks/tasks.ts';
 import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages } from './risks.ts';
 
 // What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.

@@ -23,8 +23,6 @@ import { canRollBack } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
-import { currentTask, isHostByHost, type Task, taskOfStep } from '../engine/tasks.ts';
-import { hostName } from '../engine/titles.ts';
 import { savedOutages } from '../outages/outages.ts';
 import { beginsJob } from '../steps/job.ts';
 import { hostsToRead } from '../steps/reads.ts';
@@ -38,6 +36,8 @@ import {
   stepHosts,
   trafficOf,
 } from '../steps/step.ts';
+import { currentTask, isHostByHost, type Task, taskOfStep } from '../tasks/tasks.ts';
+import { hostName } from '../tasks/titles.ts';
 import { distinctResults } from './blocked.ts';
 import type { Obstacle } from './obstacles.ts';
 import {

@@ -7,10 +7,10 @@ import { risksOf } from '../engine/risks.ts';
 import type { Answer, PhaseOf, Run, RunEffect } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { hasChangedNothing } from '../engine/stop-rules.ts';
-import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
-import { formatStepHosts, renderForRun, withFullNames } from '../engine/titles.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';
+import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../tasks/tasks.ts';
+import { formatStepHosts, renderForRun, withFullNames } from '../tasks/titles.ts';
 import { detailLines, effectsForLog, questionEffectLines } from './effects.ts';
 import { fallbackReasonLines } from './fallback.ts';
 import {

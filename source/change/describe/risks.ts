@@ -9,10 +9,10 @@ import { attachedContainers, describeContainers } from '../checks/network/contai
 import { lossesOf, type Outage, type Risks } from '../engine/risks.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { buildTasks } from '../engine/tasks.ts';
 import { describeJointDrain } from '../hooks/joint-drain.ts';
 import { distinctNames } from '../row.ts';
 import { type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
+import { buildTasks } from '../tasks/tasks.ts';
 
 // Says what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
 // the weave network for how long.

@@ -1,8 +1,8 @@
 import { failedAsBefore } from '../checks/network/traffic.ts';
 import type { Run } from '../engine/run.ts';
-import type { Task } from '../engine/tasks.ts';
 import { remainingProblems } from '../history/entries.ts';
 import { FINAL_CHECK_ID, provedHost } from '../steps/step.ts';
+import type { Task } from '../tasks/tasks.ts';
 
 /** Returns the note for a task that only checks, and is over without having passed. Null for any other task. */
 export function unpassedNote(run: Run, { steps: [step], phase }: Task): string | null {

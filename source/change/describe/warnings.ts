@@ -4,7 +4,7 @@ import { describeUncheckedResults } from '../checks/merge-results.ts';
 import { type CheckRecord, resultKey, resultTexts } from '../checks/result.ts';
 import { currentUnresolvedChecks } from '../engine/preconditions.ts';
 import type { Run } from '../engine/run.ts';
-import { titleOfChange } from '../engine/titles.ts';
+import { titleOfChange } from '../tasks/titles.ts';
 import { detailLines } from './effects.ts';
 import {
   choiceAction,

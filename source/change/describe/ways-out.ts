@@ -8,10 +8,10 @@ import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { canGiveUp, needsNoResume } from '../engine/stop-rules.ts';
-import { titleOfChange } from '../engine/titles.ts';
 import { debtorsOf } from '../history/debts.ts';
 import { summarizeProgress } from '../history/handover.ts';
 import { describeNextSteps, hostsToRemove, movesDuring, wayBackOf } from '../history/next-steps.ts';
+import { titleOfChange } from '../tasks/titles.ts';
 import { type FindObstacles, obstacleLines, silenceOf } from './obstacles.ts';
 import { type DraftPanel, line, type PanelAction, panelAction } from './panel.ts';
 

@@ -14,7 +14,12 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
-import { currentTask, taskOfStep } from '../engine/tasks.ts';
+import { hookOfDetour } from '../hooks/describe.ts';
+import { findProcedure } from '../procedures/index.ts';
+import { endState, isRollingBack } from '../saved-state.ts';
+import { managedLines } from '../steps/managed-files.ts';
+import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
+import { currentTask, taskOfStep } from '../tasks/tasks.ts';
 import {
   currentTaskTitle,
   fullTitle,
@@ -22,12 +27,7 @@ import {
   renderForRun,
   runNames,
   withFullNames,
-} from '../engine/titles.ts';
-import { hookOfDetour } from '../hooks/describe.ts';
-import { findProcedure } from '../procedures/index.ts';
-import { endState, isRollingBack } from '../saved-state.ts';
-import { managedLines } from '../steps/managed-files.ts';
-import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
+} from '../tasks/titles.ts';
 import { addressChangesOf } from './address-changes.ts';
 import { describeDebts } from './debts.ts';
 import { changedNotes, downtimeFields } from './deltas.ts';

@@ -20,8 +20,6 @@ import { affectedBy } from '../describe/plan-rows.ts';
 import { describeDuration, describeLoss, plannedOutages } from '../describe/risks.ts';
 import { jointOutageIn, outagesOf } from '../engine/risks.ts';
 import type { Run } from '../engine/run.ts';
-import { buildTasks, taskNumber } from '../engine/tasks.ts';
-import { fullTitle, hostName, runNames } from '../engine/titles.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
 import { hooksOn } from '../hooks/state.ts';
 import type { Procedure } from '../procedure.ts';
@@ -35,6 +33,8 @@ import {
   stepHosts,
   stepUndo,
 } from '../steps/step.ts';
+import { buildTasks, taskNumber } from '../tasks/tasks.ts';
+import { fullTitle, hostName, runNames } from '../tasks/titles.ts';
 import type { PlanContent } from './plan-schema.ts';
 
 // Turns a planned change into the data of a plan file (see `plan-schema.ts`), which a person can review before `apply`

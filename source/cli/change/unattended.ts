@@ -1,7 +1,7 @@
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import type { CheckRecord } from '../../change/checks/result.ts';
 import { currentUnresolvedChecks } from '../../change/engine/preconditions.ts';
-import { runNames } from '../../change/engine/titles.ts';
+import { runNames } from '../../change/tasks/titles.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { waitUntil } from '../../session/emitter.ts';

@@ -1,9 +1,9 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { stateToRecord } from '../../change/engine/run-steps.ts';
-import { buildTasks, taskPosition } from '../../change/engine/tasks.ts';
 import { buildHandover } from '../../change/history/handover.ts';
 import { ROLLBACK_CHECK_ID } from '../../change/steps/step.ts';
+import { buildTasks, taskPosition } from '../../change/tasks/tasks.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';

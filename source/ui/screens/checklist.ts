@@ -5,14 +5,8 @@ import { unpassedNote } from '../../change/describe/task-outcome.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { askedRun } from '../../change/engine/run-update.ts';
-import {
-  buildTasks,
-  type Task,
-  taskNumber,
-  taskPosition,
-  tasksToConfirm,
-} from '../../change/engine/tasks.ts';
-import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/engine/titles.ts';
+import { buildTasks, type Task, taskNumber, taskPosition, tasksToConfirm } from '../../change/tasks/tasks.ts';
+import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/tasks/titles.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import {
   describePeer,

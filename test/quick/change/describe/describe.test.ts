@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { questionPanel } from '../../../../source/change/describe/question.ts';
 import { openPlan } from '../../../../source/change/engine/open-run.ts';
-import { buildTasks, taskPosition } from '../../../../source/change/engine/tasks.ts';
+import { buildTasks, taskPosition } from '../../../../source/change/tasks/tasks.ts';
 import { fileOf, host, inspectionOf, notInspected, peersLine } from '../../../support/cluster/world.ts';
 import { textOf } from '../../../support/plans/messages.ts';
 import { playChange, procedureFor } from '../../../support/plans/played-change.ts';

@@ -5,11 +5,11 @@ import { describeGivingUp, describeGoingOn } from '../../../../source/change/des
 import { hostsInTheWay } from '../../../../source/change/engine/absence.ts';
 import { openPlan } from '../../../../source/change/engine/open-run.ts';
 import { stateToRecord } from '../../../../source/change/engine/run-steps.ts';
-import { stepsTitle } from '../../../../source/change/engine/tasks.ts';
 import { buildHandover } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import { changeState } from '../../../../source/change/saved-state.ts';
 import { partialRetryTitle } from '../../../../source/change/steps/step.ts';
+import { stepsTitle } from '../../../../source/change/tasks/tasks.ts';
 import { header } from '../../../../source/ui/header.ts';
 import { plainText } from '../../../../source/ui/text/spans.ts';
 import { host, notInspected, stepOf } from '../../../support/cluster/world.ts';

@@ -7,10 +7,10 @@ import { displayName } from '../../cluster/describe/peer-status.ts';
 import { pathOnHost } from '../../cluster/host-layout.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import type { Run } from '../engine/run.ts';
+import { currentStep } from '../engine/run-update.ts';
 import { changeState, isRollingBack, removalState } from '../saved-state.ts';
 import { type Step, stepHosts } from '../steps/step.ts';
-import type { Run } from './run.ts';
-import { currentStep } from './run-update.ts';
 import { buildTasks, currentTask } from './tasks.ts';
 
 // Builds the titles and host names in the texts about a change. A `Run` is the state of one change. Screens show a host

@@ -4,11 +4,11 @@ import { type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { isLeftOut } from '../engine/absence.ts';
+import { withLatestState } from '../engine/outages.ts';
+import type { Run, StepPhase } from '../engine/run.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { commandOf, completesStart, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
-import { isLeftOut } from './absence.ts';
-import { withLatestState } from './outages.ts';
-import type { Run, StepPhase } from './run.ts';
-import { allSteps } from './run-update.ts';
 
 // Turns the steps of a run into the numbered tasks that the operator sees, without those that have nothing to do.
 
