@@ -261,7 +261,7 @@ it.each([
   ],
   [
     'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
-    'seed 18374 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 105s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
+    'seed 18375 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 105s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
     'give all the same WEAVE_PASSWORD',
   ],
   [
@@ -331,7 +331,7 @@ it.each([
   ],
   [
     'an added host gets no undecided host from the PEERS that it copies',
-    'seed 849 peers 4 names two-networks literal colleague; seen:calm#1+0s hand-add-short h5; seen:calm#2+0s die h5; seen:calm#3+0s rotate-log h5; seen:calm#3+20s reimage h5; seen:calm#3+40s hand-add-halfway h5; seen:calm#3+60s hand-remove-halfway h3; seen:calm#3+80s hand-reboot h3',
+    'seed 852 peers 4 names two-networks literal colleague; seen:calm#1+0s hand-add-short h5; seen:calm#2+0s die h5; seen:calm#3+0s rotate-log h5; seen:calm#3+20s reimage h5; seen:calm#3+40s hand-add-halfway h5; seen:calm#3+60s hand-remove-halfway h3; seen:calm#3+80s hand-reboot h3',
     'plans remove-peer',
   ],
   [
@@ -576,8 +576,8 @@ it.each([
   ],
   [
     "a removed host that can't be compared is added or reset, as a person decides",
-    'seed 10007206 peers 3 spares 2 names literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+0s die h4; seen:calm#3+0s reimage h4; seen:calm#3+20s hand-add-halfway h4; seen:calm#3+40s hand-remove-halfway h2',
-    'dora plans add-peer 10.0.0.4',
+    'seed 10007209 peers 3 spares 2 names literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+0s die h4; seen:calm#3+0s reimage h4; seen:calm#3+20s hand-add-halfway h4; seen:calm#3+40s hand-remove-halfway h2',
+    /plans reclaim-peer.*plans add-peer 10\.0\.0\.4/s,
   ],
   [
     'the same if no PEERS names it',

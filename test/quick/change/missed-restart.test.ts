@@ -124,13 +124,7 @@ it('a host that misses a restart without new settings is not called cut off once
 
 it('a restart that is not sent names the host that was silent, and does not deny the files that were written', async () => {
   const { site, change } = await beforeRestart('password', 0);
-  const stop = change.subscribe(() => {
-    const { phases, at } = change.snapshot().run;
-    if (phases[at]?.phase !== 'running') return;
-    stop();
-    void site.demo.faults.run('mute h3');
-  });
-  await confirm(change, 'restart');
+  await confirm(change, 'restart', { sabotage: () => void site.demo.faults.run('mute h3') });
   await eventually(() => expect(screen(change)).toMatch(/^failed/));
   expect(screen(change)).toMatchInlineSnapshot(`
     "failed: this command changed nothing

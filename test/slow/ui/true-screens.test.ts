@@ -216,8 +216,8 @@ it('leaves the addresses out of the line of progress rather than its marks', () 
   const widths = Array.from({ length: 30 }, (_, at) => 60 + at);
   const lines = new Set(widths.map((columns) => plain(frame(shown, columns, 24)[1] ?? '')));
   expect([...lines]).toEqual([
-    ' Replace h3 with h6   step 1 of 5   ▸ · · · ·',
-    ' Replace h3 (10.77.0.13) with h6 (10.77.0.16)   step 1 of 5   ▸ · · · ·',
+    ' Replace h3 with h6   step 1 of 7   ▸ · · · · · ·',
+    ' Replace h3 (10.77.0.13) with h6 (10.77.0.16)   step 1 of 7   ▸ · · · · · ·',
   ]);
 });
 

@@ -120,7 +120,7 @@ export type Answer = {
 
 /**
  * Confirms the step with this id. The engine ignores a confirmation while its readings are old or its lock is in doubt, as
- * on a busy machine, so this repeats it as a person would. `sabotage` breaks a host just after the confirmation.
+ * on a busy machine, so this repeats it as a person would. `sabotage` breaks a host just after the last checks.
  */
 export const confirm = async (
   change: ActiveChange,
@@ -132,7 +132,11 @@ export const confirm = async (
     const confirmationId = await asked(change, id, clock);
     const before = change.snapshot();
     change.send({ kind: 'confirmed', confirmationId, ...how });
-    if (change.snapshot().run.phases[before.run.at]?.phase !== 'ready') return sabotage?.();
+    const phase = () => change.snapshot().run.phases[before.run.at]?.phase;
+    if (phase() !== 'ready') {
+      if (sabotage) await waitUntil(change, () => phase() !== 'checking' || null);
+      return sabotage?.();
+    }
     await waitUntil(change, () => change.snapshot().run !== before.run || null);
   }
 };
