@@ -287,7 +287,7 @@ it('gets changes done, and into trouble', async () => {
 it.each([
   ['--runs=0', 'a whole number from 1'],
   ['--seed=1.5', 'a whole number from 0'],
-  ['--plant=tree', 'half-lock, no-fence'],
+  ['--plant=tree', 'Allowed choices are half-lock, '],
   ['--schedule=tonight', 'a schedule begins like'],
   ['--fast', 'unknown option'],
 ])('refuses %s', async (argument, why) =>

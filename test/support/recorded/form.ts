@@ -9,6 +9,8 @@ const VARYING: readonly (readonly [RegExp, string])[] = [
   [/^(= stamp [a-z-]+):.*/gm, '$1'],
   // The recorded hosts ran scripts that reported no progress, and didn't mark Docker's errors.
   [/^= pulling .*\n|^weave-console-reason docker-said /gm, ''],
+  // They also stamped fewer parts, and told the architecture in more readings.
+  [/^= (?:stamp (?:trial|image-for|openvswitch|architecture)|architecture .*)\n/gm, ''],
   // Real hosts have apt, and simulated ones don't.
   [/^= stamp docker-update\n/gm, ''],
   // Only the addresses in these lines are read, of which a simulated end has those on weave.
