@@ -5,6 +5,7 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { lockMembers } from '../cluster/members/queries.ts';
 import { type ConnectionProblem, reasonMayBeAlive } from '../host/connection-problem.ts';
+import { currentReading } from '../host/host-state.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
@@ -66,7 +67,8 @@ export const readLock = async (
   };
   const readPeer = (id: HostAddress): Promise<PeerLock> | PeerLock => {
     const peer = inventory.hosts.find(({ address }) => address === id);
-    const reading = view.peers.find((peer) => peer.id === id)?.host.reading;
+    const host = view.peers.find((peer) => peer.id === id)?.host;
+    const reading = host && (currentReading(host) ?? host.reading);
     if (peer === undefined) return notInConfig;
     const isUnreadable = reading?.kind === 'none';
     if (!isUnreadable) return viewer(read(id), peer, noteProblem);

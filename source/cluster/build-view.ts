@@ -3,7 +3,7 @@ import type { HostState } from '../host/host-state.ts';
 import type { IdentityRecord } from '../host/identity-record.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { stateWithoutReport } from '../host/peer-state.ts';
-import type { ClusterView, RunningChange } from './cluster-view.ts';
+import type { ClusterView, Maintenance, RunningChange } from './cluster-view.ts';
 import { hostLabels } from './describe/labels.ts';
 import { currentReports, type HostReport } from './ipam/owners.ts';
 import { ipamConsensus, meshMajority } from './ipam/quorum.ts';
@@ -29,6 +29,7 @@ type Options = {
   /** The view of the last refresh. It has what is remembered over time, and results that may be reused. */
   readonly previous?: ClusterView;
   readonly change?: RunningChange | null;
+  readonly maintenance?: Maintenance;
   /** The command-line options that select the cluster, such as `--cluster prod`. */
   readonly naming?: string;
   readonly traffic?: TrafficTest;
@@ -50,6 +51,7 @@ export function buildView(
     now,
     previous,
     change = null,
+    maintenance,
     naming = previous?.naming,
     traffic,
     labels,
@@ -127,6 +129,7 @@ export function buildView(
     outside,
     elsewhere,
     change,
+    ...(maintenance && { maintenance }),
     traffic,
     memory: {
       members: knownMembers,

@@ -33,6 +33,21 @@ export type RunningChange = {
   readonly isPeer?: boolean;
 };
 
+/** The work of a change whose console is alive, as its lock record tells of it. */
+export type Maintenance = {
+  /** The change and how far it has come, in the words that its operator sees. `position` may be empty. */
+  readonly title: string;
+  readonly position: string;
+  readonly who: string;
+  readonly reason: string;
+  /** When the turn of `hosts` began, as ISO. */
+  readonly since: string;
+  /** The hosts that are in their turn, as the record calls them. Ask `hostsInMaintenance` who they are. */
+  readonly hosts: 'all' | readonly string[];
+  /** Whether the hosts' settings may differ because of it. */
+  readonly edits: boolean;
+};
+
 /** Returns the hosts that a change is about: its target and its new hosts. */
 export const changedHosts = (
   change: Pick<RunningChange, 'target' | 'newHosts'> | null | undefined,
@@ -183,6 +198,7 @@ export type ClusterView = {
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
   readonly change?: RunningChange | null;
+  readonly maintenance?: Maintenance;
   /** For a single reading: the change whose console holds the lock. It hides only what it will put right by itself. */
   readonly lockedChange?: RunningChange | null;
   /** For a single reading during a change: the hosts that it is adding to the lists of peers, or removing from them. */

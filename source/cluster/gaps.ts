@@ -70,7 +70,10 @@ function outsiderGaps(host: HostState): readonly HostGap[] {
 }
 
 /** The part of a view from which its gaps follow. */
-export type GapView = Pick<ClusterView, 'peers' | 'outside' | 'elsewhere' | 'traffic'>;
+export type GapView = Pick<
+  ClusterView,
+  'peers' | 'outside' | 'elsewhere' | 'traffic' | 'maintenance' | 'identities'
+>;
 
 /** Returns what was not checked on the hosts that findings can be about. */
 export const listGaps = memoize((view: GapView): readonly Gap[] => [

@@ -32,6 +32,7 @@ import { advisedSyncSource } from '../cluster/describe/sync-sources.ts';
 import { withDetectedSetup } from '../cluster/host-layout.ts';
 import type { PeerDirectory } from '../cluster/identity/directory.ts';
 import type { LinkFault } from '../cluster/link-states.ts';
+import { hostsInMaintenance, isInMaintenance, lacksOnlyPlannedLinks } from '../cluster/maintenance.ts';
 import { hasOwnRing } from '../cluster/members/signs.ts';
 import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
@@ -127,7 +128,7 @@ export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
   readonly directory: PeerDirectory;
-  /** The hosts that the running change is about, and those in `restarting`. */
+  /** The hosts that the running change is about or has in maintenance, and those in `restarting`. */
   readonly changing: readonly HostAddress[];
   /** The other peers that are not ready because they are at a restart, which a console has told them to finish alone. */
   readonly restarting: readonly HostAddress[];
@@ -148,10 +149,11 @@ const isAtRest = ({ state, host }: PeerView): boolean => {
  */
 export const createFindingContext = (view: ClusterView): FindingContext => {
   const { change, outside: nonMembers, elsewhere: hostsOfOtherClusters, faults } = view;
+  const attended = [...new Set([...changedHosts(change), ...hostsInMaintenance(view)])];
   const restarting = view.peers
-    .filter((peer) => isRestarting(peer) && !changedHosts(change).includes(peer.id))
+    .filter((peer) => isRestarting(peer) && !attended.includes(peer.id))
     .map(({ id }) => id);
-  const changing = [...changedHosts(change), ...restarting];
+  const changing = [...attended, ...restarting];
   const hasFailedToJoin = (host: HostState) =>
     addedHosts(change).includes(host.peer.address) && hasOwnRing(view, host);
 
@@ -159,7 +161,8 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
     const isInFlux = changing.includes(peer.id) && (changesMembers(change) || !isAtRest(peer));
     // Dropping the reading keeps half-changed files and units from being reported.
     const host = isInFlux ? { ...peer.host, reading: null } : peer.host;
-    return { ...peer, ...currentHost(host), host };
+    const state = lacksOnlyPlannedLinks(view, peer) ? 'ready' : peer.state;
+    return { ...peer, ...currentHost(host), host, state };
   });
 
   const isReportable = ({ id, host }: Spare): boolean => {
@@ -206,9 +209,9 @@ export const inConfigOrder = (
   return directory.ids.filter((id) => all.has(id));
 };
 
-/** Returns the addresses of the members that pass a test. */
-export const membersWhere = ({ peers }: FindingContext, is: (peer: Member) => boolean) =>
-  peers.filter(is).map(({ id }) => id);
+/** Returns the addresses of the members that pass a test. One in maintenance shares no finding with a faulty one. */
+export const membersWhere = (context: FindingContext, is: (peer: Member) => boolean) =>
+  context.peers.filter((peer) => is(peer) && !isInMaintenance(context, peer.id)).map(({ id }) => id);
 
 export const findMember = ({ peers }: FindingContext, id: HostAddress | null | undefined) =>
   peers.find((peer) => peer.id === id);

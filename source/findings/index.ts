@@ -8,6 +8,7 @@ import { createCluster } from '../change/procedures/create.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
 import { listSubjects } from '../cluster/describe/gaps.ts';
+import { maintenanceHeadline } from '../cluster/describe/maintenance.ts';
 import { renderForView } from '../cluster/describe/names.ts';
 import {
   describePeer,
@@ -36,6 +37,7 @@ import {
 } from './finding.ts';
 import { withAddByHandHint, withoutDecidingSync } from './membership/both-ways.ts';
 import { withRemovalAdvice } from './membership/unresponsive-peers.ts';
+import { isPlanned, reportMaintenance } from './planned-work.ts';
 import { withSymptoms } from './symptoms.ts';
 import {
   type Finder,
@@ -139,7 +141,7 @@ const runFinders = (
     const { id, severity, peers, culprits = peers } = finding;
     const { suppressedBy, isUnreachable } = traitsOf({ id });
     const applies = checkSuppressors(context, finding, withCriticalFinding, down);
-    if (suppressedBy?.some((reason) => applies[reason])) continue;
+    if (suppressedBy?.some((reason) => applies[reason]) || isPlanned(context, finding)) continue;
     if (severity === 'critical') for (const peer of culprits) withCriticalFinding.add(peer);
     if (isUnreachable) for (const peer of culprits) down.add(peer);
     kept.push(asNoteDuringChange(context, finding));
@@ -177,6 +179,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
     // These look for problems that would do harm only at the next start of weave.
     ...runFinders(context, latentFinders),
+    ...reportMaintenance(context),
   ]);
 
   const offerUnlessBlocked = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
@@ -278,6 +281,8 @@ const describeFailedReadings = (view: ClusterView): StatusText => {
 
 /** Returns the headline for a cluster with nothing worse than notes. It says what is not known yet. */
 const describeWithoutProblems = (view: ClusterView, lock?: LockSummary): StatusText => {
+  const planned = maintenanceHeadline(view);
+  if (planned) return planned;
   // Most findings leave out the hosts that a running change is about.
   const changing = changedHosts(view.change);
   const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');

@@ -17,6 +17,7 @@ import { createCluster } from '../change/procedures/create.ts';
 import { findProcedure, procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import { withoutMaintenance } from '../cluster/maintenance.ts';
 import { rangeRule } from '../cluster/rules/consistency-rules.ts';
 import { encryptionRule, passwordRule } from '../cluster/rules/password-rules.ts';
 import { fixCommand, irreversibleFixes } from './finding.ts';
@@ -131,7 +132,7 @@ const findLikelyCause = (
   plan: Plan,
   blocks: readonly CheckRecord[],
 ): Finding | undefined =>
-  collectFindings(view)
+  collectFindings(withoutMaintenance(view))
     .filter((finding) => !isFixedBy(finding, plan))
     .find((finding) =>
       blocks.some((block) => causesSymptom(finding, block) || causesRegardlessOfCheck(finding, block, plan)),

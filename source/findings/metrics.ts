@@ -5,6 +5,7 @@ import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import { currentContainerCount } from '../cluster/containers/listing.ts';
 import { gapsWithLock } from '../cluster/gaps.ts';
 import { addressUse } from '../cluster/ipam/address-use.ts';
+import { isInMaintenance } from '../cluster/maintenance.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { collectFindings } from './index.ts';
@@ -126,6 +127,15 @@ export const metrics: readonly Metric[] = [
         : ['free', 'held', 'left-behind', 'unreadable'].map((state) => sample(state === lock, { state })),
     ),
   ],
+  [
+    'maintenance_since_timestamp_seconds',
+    'When the current turn of a running change began. Its labels say who does what, and why.',
+    ifAnswered(({ view: { maintenance } }) => {
+      if (!maintenance) return [];
+      const { since, who, title, position, reason } = maintenance;
+      return [sample(Math.floor(Date.parse(since) / 1000) || null, { who, title, position, reason })];
+    }),
+  ],
   ['peers', 'The number of peers.', ofCluster(({ view }) => view.quorum.mesh.configured)],
   [
     'addresses_used',
@@ -153,6 +163,13 @@ export const metrics: readonly Metric[] = [
     'peer_ready',
     'Whether the peer is ready.',
     ofPeers((peer) => (isStateKnown(peer) ? peer.state === 'ready' : null)),
+  ],
+  [
+    'peer_maintenance',
+    'Whether a running change has the peer in its turn.',
+    ifAnswered(({ view, lock }) =>
+      lock === 'unknown' ? [] : view.peers.map(({ id }) => sample(isInMaintenance(view, id), { peer: id })),
+    ),
   ],
   [
     'peer_links',

@@ -4,6 +4,7 @@ import type { Millis } from '../base/time.ts';
 import { type Demand, NEEDS, type Need, type Obstacle } from '../change/describe/obstacles.ts';
 import { panelAction } from '../change/describe/panel.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import { withoutMaintenance } from '../cluster/maintenance.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { collectFindings, type Finding } from './index.ts';
 import { traitsOf } from './table.ts';
@@ -20,7 +21,8 @@ const MAX_SHOWN = 2;
 
 /** The findings of a view hide nearly all about the host of a running change. */
 const withoutChange = memoize(
-  (view: ClusterView): ClusterView => (view.change ? { ...view, change: null } : view),
+  (view: ClusterView): ClusterView =>
+    view.change ? { ...view, change: null, maintenance: undefined } : view,
 );
 
 /** Returns what a finding denies a host; undefined if it holds no change up, or is what a change causes. */
@@ -63,7 +65,7 @@ export function findObstacles(
   const ownHosts = ({ peers }: Finding) => peers.filter((id) => hosts.includes(id));
   const hasLasted = ({ key, mayPass }: Finding) =>
     !mayPass || view.at - (found?.get(key) ?? since) >= SETTLING_TIME;
-  const logins = collectFindings(view).filter(
+  const logins = collectFindings(withoutMaintenance(view)).filter(
     (finding) => finding.denies === 'login' && ownHosts(finding).length > 0 && hasLasted(finding),
   );
   const needsMore = needs !== 'login' && view.at - since >= SETTLING_TIME;

@@ -5,6 +5,7 @@ import type { Millis } from '../base/time.ts';
 import { changedHosts } from '../cluster/cluster-view.ts';
 import { describePeer, peerStatus } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
+import { isInMaintenance } from '../cluster/maintenance.ts';
 import type { MissingLink } from '../cluster/missing-links.ts';
 import { findWeavePort, firewallPorts } from '../cluster/weave-port.ts';
 import type { HostAddress } from '../host/inventory.ts';
@@ -131,7 +132,8 @@ const reportByState = (context: FindingContext, ids: readonly HostAddress[]): re
 };
 
 /** Groups the missing links by the finding that explains them, or undefined. Those of a running change are left out. */
-const groupLinksByCause = ({ changing, missingLinks }: FindingContext, causes: readonly Found[]) => {
+const groupLinksByCause = (context: FindingContext, causes: readonly Found[]) => {
+  const { changing, missingLinks } = context;
   const explains = ({ id, peers, culprits = peers }: Found, { ends, atFault }: MissingLink): boolean => {
     // A finding about links must name all ends at fault. Any other cause explains every link of its culprits.
     if (traitsOf({ id }).isLinkFault) return atFault.every((end) => peers.includes(end));
@@ -139,7 +141,10 @@ const groupLinksByCause = ({ changing, missingLinks }: FindingContext, causes: r
   };
   const causeOf = (link: MissingLink) => causes.find((cause) => explains(cause, link));
   return Map.groupBy(
-    missingLinks.filter(({ atFault }) => atFault.some((id) => !changing.includes(id))),
+    missingLinks.filter(
+      ({ ends, atFault }) =>
+        atFault.some((id) => !changing.includes(id)) && !ends.some((id) => isInMaintenance(context, id)),
+    ),
     causeOf,
   );
 };
@@ -164,7 +169,7 @@ const withMorePeers = (finding: Found, more: readonly HostAddress[]): Found => (
 /** Reports the peers among `ids` on which a change is running. */
 const reportBeingChanged = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const changing = changedHosts(context.change);
-  const beingChanged = ids.filter((id) => changing.includes(id));
+  const beingChanged = ids.filter((id) => changing.includes(id) && !isInMaintenance(context, id));
   return findingAbout(beingChanged, {
     id: 'being-changed',
     severity: 'info',

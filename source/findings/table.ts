@@ -67,6 +67,8 @@ type Traits = {
   readonly suppressedBy?: readonly Suppressor[];
   /** If it is critical, addresses may be used twice. That can't wait, so it is shown even during a change. */
   readonly isDanger?: true;
+  /** It says that files differ between hosts or from the running weave, as they do half-way through an edit of all. */
+  readonly isAboutSettings?: true;
   /** It gives the cause of missing links, and its peers are those at fault. */
   readonly isLinkFault?: true;
   /** False if it explains no missing link of its peers, as a critical finding otherwise does. */
@@ -121,8 +123,8 @@ export const findingTable = {
   // At least 90% of the connection tracking table is in use. Remedy: Raise its limit.
   'conntrack-full': { isAboutTraffic: true },
   // The bridges have different MTUs, or the files ask for another MTU. Remedy: [Set `WEAVE_MTU`](changes/set.md).
-  'mtu-differs': { isAboutTraffic: true },
-  'mtu-pending': {},
+  'mtu-differs': { isAboutTraffic: true, isAboutSettings: true },
+  'mtu-pending': { isAboutSettings: true },
   // Links use the slower sleeve although [fast datapath](fast-datapath.md) is wanted. Remedy: Follow the advice in the finding.
   'link-fallback': { isAboutTraffic: true },
   'vxlan-down': { isAboutTraffic: true },
@@ -223,7 +225,7 @@ export const findingTable = {
   'range-pending': {},
   // The files have [other settings](#edits-that-are-not-in-use-yet) than the running weave. Remedy: Restart weave, or undo
   // the edit.
-  'settings-pending': {},
+  'settings-pending': { isAboutSettings: true },
   // The peers run different versions. If there are two versions and they link, this is only a note. Remedy: Finish the
   // [upgrade](changes/upgrade.md).
   'version-skew': {},
@@ -233,7 +235,7 @@ export const findingTable = {
   'clock-skew': {},
   // The password differs between hosts, or between the file and the running weave. Remedy: [Sync](changes/sync.md) if the
   // files differ, then [restart all peers together](changes/restart.md#all-peers-at-the-same-time).
-  'password-mismatch': { suppressedBy: ['no-cluster'] },
+  'password-mismatch': { isAboutSettings: true, suppressedBy: ['no-cluster'] },
   // Note: accounts other than root can read the password. Remedy: Run the command in the finding.
   'password-readable': {},
   // Two peers that both answer have no link, and the cause is not known yet. Remedy: Wait a few seconds, then check the
@@ -262,7 +264,7 @@ export const findingTable = {
   // PEERS or the unit differs between hosts, or PEERS has the old address of a peer. Remedy: [Sync](changes/sync.md), or
   // [record the new address](changes/move.md). If half of the entries in PEERS are no real hosts, no change gets the lock:
   // correct the file by hand. If most files lack a host, [take it out or add it](members.md#work-by-hand).
-  'list-drift': { suppressedBy: ['no-cluster', 'member-change'] },
+  'list-drift': { isAboutSettings: true, suppressedBy: ['no-cluster', 'member-change'] },
   // Note: the list of peers is in the unit or the container, or no host lists all peers. Remedy: [Adopt the
   // cluster](changes/adopt.md).
   'not-uniform': {},
@@ -272,7 +274,7 @@ export const findingTable = {
   // Note: the host uses Kubernetes or Docker's plugin v2, or has no systemd. Remedy: See [supported setups](setups.md).
   'unsupported-setup': {},
   // Weave would stay down after a reboot. Remedy: [Sync](changes/sync.md).
-  'unit-not-enabled': {},
+  'unit-not-enabled': { isAboutSettings: true },
   // Note: Docker restarts weave on a host by itself, or the units differ in `Restart=`. Remedy: Follow the advice in the
   // finding.
   'restart-policy': {},
@@ -319,7 +321,7 @@ export const findingTable = {
   leftover: {},
   // Weave is still starting, or runs without address allocation. Remedy: Read its log.
   'not-ready': { isSymptom: true },
-  // A host is not ready because a change is working on it, or because it is finishing a restart by itself. Remedy: Wait.
+  // A host is [in maintenance](lock.md#what-others-see), or is finishing a restart by itself. Remedy: Wait.
   'being-changed': { isSymptom: true },
 } as const satisfies Record<string, Traits>;
 

@@ -1,5 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
-import { gapsWithLock, type LockSummary } from '../cluster/gaps.ts';
+import { gapsWithLock, type LockSummary, listGaps } from '../cluster/gaps.ts';
+import { isInMaintenance, withoutMaintenance } from '../cluster/maintenance.ts';
 import { isFailedReading } from '../host/facts/fact-gaps.ts';
 import { collectFindings } from './index.ts';
 
@@ -24,9 +25,18 @@ export type Verdict = (typeof verdicts)[number];
 export const isKnownVerdict = (verdict: Verdict): boolean =>
   ['no-quorum', 'degraded', 'not-checked', 'healthy'].includes(verdict);
 
+const hasProblems = (view: ClusterView): boolean =>
+  collectFindings(view).some(({ severity }) => severity !== 'info');
+
+/** Whether planned work goes on, and nothing else is wrong or has failed to be read. */
+export const isOnlyMaintenance = (view: ClusterView): boolean =>
+  view.maintenance !== undefined &&
+  !hasProblems(view) &&
+  !listGaps(view).some((gap) => isFailedReading(gap) && !isInMaintenance(view, gap.host));
+
 /**
- * Returns the verdict for this cluster view and lock state. The lock of a running change doesn't affect it, but an
- * abandoned or unreadable lock counts as degraded. `not-checked`: no fault shows, but a reading has failed.
+ * Returns the verdict for this cluster view and lock state. Planned work counts by its effects, and an
+ * abandoned or unreadable lock as degraded. `not-checked`: no fault shows, but a reading has failed.
  */
 export const judgeCluster = (view: ClusterView, lock?: LockSummary): Verdict => {
   const polls = view.peers.map(({ host }) => host.poll);
@@ -44,7 +54,6 @@ export const judgeCluster = (view: ClusterView, lock?: LockSummary): Verdict => 
   if (ipam.phase === 'awaiting-consensus' || mesh.connected < mesh.majority) return 'no-quorum';
   const isUnfinished = lock === 'left-behind' || lock === 'unreadable';
   const isUnready = view.peers.some(({ state }) => state !== 'ready');
-  if (isUnfinished || isUnready || collectFindings(view).some(({ severity }) => severity !== 'info'))
-    return 'degraded';
+  if (isUnfinished || isUnready || hasProblems(withoutMaintenance(view))) return 'degraded';
   return gapsWithLock(view, lock).some(isFailedReading) ? 'not-checked' : 'healthy';
 };

@@ -21,6 +21,22 @@ const notes = z.record(cleanText(100), list).readonly();
 /** The schema of a step's number, as in "step 3 of 5". */
 const place = z.object({ index: count, of: count }).readonly();
 
+/** What a change is doing now, for those who watch. No decision about the lock or a resume rests on it. */
+const activity = z
+  .object({
+    /** The title that the operator sees. */
+    title: cleanText(200),
+    /** On a patch day, the number of the current host, which the operator sees in place of that of the step. */
+    host: place.optional(),
+    /** The hosts in their turn, by the addresses at which the peers dial them; `all` for all `peers`. */
+    turn: z.union([z.literal('all'), list]),
+    /** Since when these are the hosts in their turn, by the clock of the console. */
+    since: z.iso.datetime(),
+    /** Whether the change has begun to write files. */
+    edits: z.boolean(),
+  })
+  .readonly();
+
 export const stepSchema = z
   .object({
     /** The internal position: step `index` of `of`, where a step that is repeated per host counts each time. */
@@ -39,6 +55,7 @@ export const stepSchema = z
     notes: notes.optional(),
     /** The progress in words. It is only for people, so a record is readable without it. */
     handover: handover.optional().catch(undefined),
+    activity: activity.optional().catch(undefined),
   })
   .readonly();
 
@@ -100,6 +117,14 @@ export const formatStepPosition = ({ index, of }: StepPosition): string => {
   if (index > of) return 'final check';
   return `step ${index} of ${of}`;
 };
+
+export const formatHostPosition = ({ index, of }: StepPosition): string => `host ${index} of ${of}`;
+
+/** Formats how far the change of a record has come, in the words that its operator sees; empty before the first step. */
+export function formatPosition({ step }: Pick<LockRecord, 'step'>): string {
+  if (step === null) return '';
+  return step.activity?.host ? formatHostPosition(step.activity.host) : formatStepPosition(step.place);
+}
 
 /**
  * Sorts hosts as the console that began the change had them. The steps before the recorded one count as done, so with

@@ -1,6 +1,6 @@
 import type { HostAddress } from '../host/inventory.ts';
 import type { PeerLock } from './answers.ts';
-import { formatStepPosition, type LockRecord } from './record.ts';
+import { formatPosition, type LockRecord } from './record.ts';
 import { isOwnRecord, type LockState } from './state.ts';
 import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 
@@ -49,7 +49,7 @@ export const describeUnfinished = (state: LockState): string | null => {
     if (found === 'unreadable') return `${peer} came back with an unreadable lock file`;
     if (found === null) continue;
     const { procedure, target, step, who } = found;
-    const place = step === null ? '' : formatStepPosition(step.place);
+    const place = formatPosition({ step });
     let work = procedure;
     if (target !== null) work += ` of ${target}`;
     if (place !== '') work += `, ${place}`;

@@ -1,5 +1,5 @@
 import type { Millis } from '../base/time.ts';
-import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
+import type { ClusterView, Maintenance, RunningChange } from '../cluster/cluster-view.ts';
 import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { ViewChange } from '../findings/timeline/view-change.ts';
@@ -39,6 +39,9 @@ export type Model = {
   readonly now: Millis;
 };
 
+/** The planned work that goes on, or that there is none: the lock is free, its lease has ended, or it can't be read. */
+export type MaintenanceNews = Maintenance | 'ended' | 'abandoned' | 'unknown';
+
 /** Polls a cluster and publishes what it learns as a `Model`. It changes nothing on the hosts. */
 export interface Session {
   /** Returns the current model. */
@@ -77,6 +80,13 @@ export interface Session {
   setInventory(inventory: Inventory): void;
   /** Sets the change that runs now, here or on another console, so that its effects on its target are no findings. */
   setChange(change: RunningChange | null): void;
+  /** Tells what the lock says of planned work, if anything. */
+  setMaintenance(news: MaintenanceNews | undefined): void;
+  /**
+   * Has the lock read by `readLock` before a new fault is shown, since it may be the planned work of another console.
+   * Returns a function that ends this.
+   */
+  askLockFirst(readLock: () => Promise<unknown>): () => void;
   /** Tells the state of the lock, as any text. When that changes, the audit log of the peers is read again. */
   setLockState(state: string): void;
   /** Tells who the hosts of a change were when it took the lock. */

@@ -3,6 +3,7 @@ import { mayShareAddress } from '../cluster/address-holders.ts';
 import { buildView } from '../cluster/build-view.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { currentNaming } from '../cluster/describe/naming.ts';
+import { hostsInMaintenance } from '../cluster/maintenance.ts';
 import { waitFactor } from '../cluster/slow-hosts.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { HistoryPart } from '../host/history.ts';
@@ -15,8 +16,10 @@ import type { Session } from './model.ts';
 import { type HistoryReader, watchHistories } from './polling/history.ts';
 import type { PollingParts } from './polling/poll-once.ts';
 import { type HostPoller, startPolling } from './polling/polling.ts';
+import { createAlarmGate } from './view/alarm-gate.ts';
 import { createChangeTracker } from './view/change-tracker.ts';
 import { createHostStates } from './view/host-states.ts';
+import { createMaintenanceTracker } from './view/maintenance-tracker.ts';
 import { createModelStore, type ModelStore } from './view/model-store.ts';
 import { createRecordKeeper } from './view/record-keeper.ts';
 import { startViewTimer } from './view/view-timer.ts';
@@ -111,6 +114,10 @@ export const openSession = (parts: SessionParts): Session => {
   const pollers = new Map<HostAddress, HostPoller>();
   const hosts = createHostStates(inventory.hosts);
   const change = createChangeTracker(hosts, clock);
+  const maintenance = createMaintenanceTracker(clock);
+  const alarms = createAlarmGate(clock, () => {
+    if (!isStopped) timer.rebuildSoon();
+  });
   const firstView = buildView(inventory.cluster, hosts.all(), {
     now: clock.now(),
     naming: inventory.naming,
@@ -152,6 +159,7 @@ export const openSession = (parts: SessionParts): Session => {
         now,
         previous,
         change: change.current(previous),
+        maintenance: maintenance.current(previous),
         naming: currentNaming(snapshot().inventory, previous),
         traffic,
         labels: labelMode(),
@@ -159,6 +167,9 @@ export const openSession = (parts: SessionParts): Session => {
       });
     let view = build();
     if (records.update(previous, view, store.isSettled(view))) view = build();
+    // A plan or a change of this console needs each answer at once.
+    const mayWait = store.isSettled(previous) && !isOpening() && !polling.isForChange();
+    if (mayWait && alarms.holdsBack(previous, view)) return;
     store.publishView(view, now);
     // Spares that became members were polled slowly until now.
     polling.pollNow(view.peers.map(({ id }) => id).filter((id) => isSpare(previous, id)));
@@ -244,6 +255,20 @@ export const openSession = (parts: SessionParts): Session => {
       if (next?.isPeer !== undefined) timer.rebuildNow();
       else timer.rebuildSoon();
     },
+    setMaintenance: (news) => {
+      if (news === undefined) return;
+      const { isNews, over } = maintenance.set(news);
+      // A change of this console polls and reads its hosts itself.
+      if (!isNews || polling.isForChange()) return;
+      if (over) {
+        const ids = [...hostsInMaintenance({ ...snapshot().view, maintenance: over })];
+        parts.retryNow(ids);
+        polling.pollNow();
+        polling.readNow(news === 'ended' ? undefined : ids);
+      }
+      timer.rebuildSoon();
+    },
+    askLockFirst: alarms.use,
     setLockState: (state) => {
       if (lock.state !== null && state !== lock.state) lock.changes += 1;
       lock.state = state;

@@ -4,6 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { type DockerOutage, dockerOutageOf, isDockerIn } from '../../host/docker-outage.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { StepPosition } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost, silenceTexts } from '../checks/host-lookup.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
@@ -209,6 +210,12 @@ function currentStatus(run: Run, now: Millis): Status {
   if (!step || run.ended) return { state: 'not finished', phase: 'blocked' };
   if (run.skipping.has(step.id)) return { state: 'skipped', phase: 'skipped' };
   return { state: describeDrain(run) ?? describeStep(run, step, phase), phase };
+}
+
+/** Returns the number of the current host, as in "host 2 of 5"; undefined if none has its turn. */
+export function hostPosition(turns: readonly HostTurn[]): StepPosition | undefined {
+  const index = turns.findIndex(({ isCurrent }) => isCurrent);
+  return index < 0 ? undefined : { index: index + 1, of: turns.length };
 }
 
 /** Returns the turn of each host; none if the change is no patch day. */

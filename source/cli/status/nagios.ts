@@ -1,10 +1,11 @@
 import { clean } from '../../base/text/clean.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { describeWork } from '../../cluster/describe/maintenance.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { collectFindings } from '../../findings/index.ts';
-import { isKnownVerdict } from '../../findings/verdict.ts';
+import { isKnownVerdict, isOnlyMaintenance } from '../../findings/verdict.ts';
 import type { ClusterSummary } from '../../session/overview/summary.ts';
 
 /** The states of a monitoring plugin with their exit codes, worst first. A fault that is proved ranks above a doubt. */
@@ -70,12 +71,14 @@ const judge = ({
   if (verdict === null || !isKnownVerdict(verdict))
     return { state: 'UNKNOWN', text: `${name}: ${headline.text}. ${details[0]?.text ?? ''}`.trimEnd() };
   const lockNote = lock?.tone === 'critical' ? `, lock ${lock.text}` : '';
+  const work = view?.maintenance ? `; ${describeWork(view.maintenance)}` : '';
   const result = (state: PluginState, description = headline.text) => ({
     state,
-    text: `${name}: ${description}, ${ready} peers ready${lockNote}`,
+    text: `${name}: ${description}, ${ready} peers ready${lockNote}${work}`,
     answeredView: view,
   });
   if (verdict === 'healthy' && isUnproved) return result('UNKNOWN', 'some traffic could not be tested');
+  if (view && isOnlyMaintenance(view) && !isUnproved) return result('OK');
   if (verdict === 'not-checked') return result('UNKNOWN');
   if (verdict === 'healthy') return result('OK');
   if (verdict === 'no-quorum' || headline.tone === 'critical') return result('CRITICAL');
@@ -91,11 +94,16 @@ export const checkResult = (clusters: readonly CheckedCluster[], { isAll = false
   const judged = clusters.map(judge).sort((a, b) => rank(a) - rank(b));
   const faults = judged.filter(({ state }) => state !== 'OK').map(({ text }) => text);
   const withGaps = clusters.filter(
-    ({ summary }) => summary.verdict === 'healthy' && summary.headline.tone !== 'good',
+    ({ summary, view }) =>
+      summary.verdict === 'healthy' && summary.headline.tone !== 'good' && !view?.maintenance,
   );
   const gapNote = withGaps.length > 0 ? `, ${withGaps.length} of them partly checked` : '';
+  const planned = judged.flatMap(({ state, text, answeredView }) =>
+    state === 'OK' && answeredView?.maintenance ? text : [],
+  );
+  const others = [...faults, ...planned];
   const texts = isAll
-    ? [`${judged.length - faults.length} of ${judged.length} clusters healthy${gapNote}`, ...faults]
+    ? [`${judged.length - others.length} of ${judged.length} clusters healthy${gapNote}`, ...others]
     : judged.map(({ text }) => text);
   const views = judged.flatMap(({ answeredView }) => answeredView ?? []);
   const data = views.flatMap((view) => performanceData(view, isAll ? view.cluster : ''));

@@ -14,7 +14,7 @@ import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { MeasuredCluster } from '../../findings/metrics.ts';
 import type { Inventory } from '../../host/inventory.ts';
 import { findingGivenLock } from '../../session/change/lock-advice.ts';
-import { type LockView, lockDocument } from '../../session/change/lock-view.ts';
+import { type LockView, lockDocument, maintenanceNews } from '../../session/change/lock-view.ts';
 import { type TrafficRequest, testTraffic } from '../../session/traffic/test-traffic.ts';
 import { type Connections, withLastTraffic, withPoll } from '../cluster/connect.ts';
 import { readLock } from '../lock.ts';
@@ -44,13 +44,22 @@ export const runningAdd = (lock: LockView): RunningChange | null => {
 
 /**
  * Tells the view about the running change, to avoid two false alarms: a joining host as an unknown peer, and peer lists
- * that disagree about a host that is being added or removed. Other effects, such as a stopped peer, are still reported.
+ * that disagree about a host that is being added or removed. Other effects, such as a stopped peer, are shown as maintenance, but
+ * still count for the exit code.
  */
 export const withRunningChange = (view: ClusterView, lock: LockView): ClusterView => {
   const running = changeUnderLock(lock);
   const rewritesPeerLists = running?.effect === 'adds' || running?.effect === 'removes';
   const addedOrRemovedHosts = rewritesPeerLists ? changedHosts(running) : [];
-  return { ...view, change: runningAdd(lock), lockedChange: running, relistedHosts: addedOrRemovedHosts };
+  const news = maintenanceNews(lock);
+  return {
+    ...view,
+    change: runningAdd(lock),
+    lockedChange: running,
+    relistedHosts: addedOrRemovedHosts,
+    // A session knows also of the turn that has just ended.
+    maintenance: view.maintenance ?? (typeof news === 'object' ? news : undefined),
+  };
 };
 
 /** Throws UsageProblem if this cluster may not be tested. */

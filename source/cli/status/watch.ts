@@ -3,7 +3,7 @@ import { viewNames } from '../../cluster/describe/names.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
-import { type LockView, lockLine } from '../../session/change/lock-view.ts';
+import { type LockView, lockLine, maintenanceNews } from '../../session/change/lock-view.ts';
 import { createFirstReadCheck } from '../../session/first-read.ts';
 import { watchPeerLocks } from '../../session/lock/watch-lock.ts';
 import type { ClusterEvent, Model, Session } from '../../session/model.ts';
@@ -52,6 +52,7 @@ export const watchStatus = (session: Session, read: Connections['read'], asJson:
     if (printsLockChange) print(describeLock(next));
     lock = next;
     session.setChange(runningAdd(next));
+    session.setMaintenance(maintenanceNews(next));
     update();
   };
 
@@ -79,5 +80,13 @@ export const watchStatus = (session: Session, read: Connections['read'], asJson:
     printedAt = now;
     lastEventAt = events[0]?.at ?? lastEventAt;
   };
-  return session.subscribe(update);
+  const stopAsking = session.askLockFirst(async () => {
+    const { inventory, view } = session.snapshot();
+    if (lock !== null) onLockRead(await readLock(inventory, view, read, lockViewer));
+  });
+  const unsubscribe = session.subscribe(update);
+  return () => {
+    stopAsking();
+    unsubscribe();
+  };
 };

@@ -2,14 +2,16 @@ import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { isInMaintenance } from '../maintenance.ts';
 import { renderForView } from './names.ts';
 import { displayName } from './peer-status.ts';
 
 /**
  * Returns for each peer the peers to which one end reports no established link.
- * Two peers without a report have no entry.
+ * Two peers without a report have no entry, nor has one in maintenance.
  */
-function brokenPairs({ peers }: ClusterView): Map<HostAddress, Set<HostAddress>> {
+function brokenPairs(view: ClusterView): Map<HostAddress, Set<HostAddress>> {
+  const peers = view.peers.filter(({ id }) => !isInMaintenance(view, id));
   const pairs = new Map(peers.map(({ id }) => [id, new Set<HostAddress>()]));
   for (const { id, reported, links, indirect } of peers) {
     if (reported === null || links.established >= links.expected) continue;

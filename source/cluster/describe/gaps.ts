@@ -4,6 +4,7 @@ import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import type { HostGap } from '../../host/facts/fact-gaps.ts';
 import { GAP_SUBJECTS } from '../../host/facts/subjects.ts';
 import { type Gap, type GapView, listGaps } from '../gaps.ts';
+import { isInMaintenance } from '../maintenance.ts';
 import { describeFilters } from '../traffic/describe-filters.ts';
 import { untestedFilters } from '../traffic/path-faults.ts';
 
@@ -34,7 +35,7 @@ export function describeUnchecked(
   view: GapView,
   isWanted: (gap: Gap) => boolean = () => true,
 ): readonly Message[] {
-  const gaps = listGaps(view).filter(isWanted);
+  const gaps = listGaps(view).filter((gap) => isWanted(gap) && !isInMaintenance(view, gap.host));
   const listed = LISTED_CAUSES.flatMap((cause) => gaps.filter((gap) => gap.cause === cause));
   // These have advice in place of a reason.
   const untested = groupsBy(untestedFilters(view), (facts) => describeFilters(facts, 1)).map((group) => {

@@ -8,6 +8,7 @@ import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-sta
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { readingGaps } from '../gaps.ts';
 import { shownMajority } from '../ipam/quorum.ts';
+import { isInMaintenance, lacksOnlyPlannedLinks } from '../maintenance.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
 import { leavingPeer } from '../members/queries.ts';
@@ -174,8 +175,11 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
  * If weave is ready but its containers have a traffic problem, the problem is shown instead, such as `cut off`.
  */
 export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
+  const real = peerStatus(peer, view);
+  if (isInMaintenance(view, peer.id) && real !== 'stale-data')
+    return { tone: 'info', text: 'in maintenance' };
   if (isRestarting(peer)) return { tone: 'warning', text: 'restarting' };
-  const status = peerStatus(peer, view);
+  const status = real === 'degraded' && lacksOnlyPlannedLinks(view, peer) ? 'ready' : real;
   const trouble = status === 'ready' ? trafficTroubles(view).get(peer.id) : undefined;
   return trouble ? { tone: 'critical', text: trouble } : stateWords[status];
 };
@@ -195,6 +199,15 @@ const stoppedByChange = ({ change, peers, labels, quorum }: ClusterView): string
   const isDueToChange = change?.target === missing.id || change?.effect === 'restarts-all';
   return isDueToChange ? displayName({ peers, labels }, missing.id) : null;
 };
+
+/** Whether all peers but those in maintenance are linked with each other. */
+function isOnlyMaintenanceMissing(view: ClusterView): boolean {
+  const others = view.peers.filter(({ id }) => !isInMaintenance(view, id));
+  const areAllIn = (group: readonly HostAddress[]) => others.every(({ id }) => group.includes(id));
+  return (
+    others.length < view.peers.length && (others.length === 0 || view.quorum.mesh.cliques.some(areAllIn))
+  );
+}
 
 /** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. `meaning` explains a loss. */
 type QuorumText = StatusText & { readonly shortest?: string; readonly meaning?: string };
@@ -221,6 +234,8 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   if (ipam.phase === 'idle' || ipam.phase === 'priming')
     return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up${linked}` };
   const { majorityState, connected, configured, majority } = mesh;
+  if (connected < configured && isOnlyMaintenanceMissing(view))
+    return { tone: 'plain', text: `${connected} of ${configured} peers linked`, shortest: '' };
   if (majorityState === 'unknown')
     return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
 
@@ -248,9 +263,12 @@ const countComparable = memoize(
 );
 
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
-const describeFiles = (peer: PeerView, { peers, roster }: ClusterView): StyledText => {
+const describeFiles = (peer: PeerView, view: ClusterView): StyledText => {
+  const { peers, roster, maintenance } = view;
   if (roster.observers.has(peer.id)) return { tone: 'plain', text: 'observer' };
   const words = peer.drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
+  if (words.length > 0 && (maintenance?.edits || isInMaintenance(view, peer.id)))
+    return { tone: 'info', text: 'being changed' };
   if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
   const gap = configGap(peer);
   if (gap?.cause === 'timeout') return { tone: 'info', text: 'timed out' };

@@ -10,6 +10,7 @@ import {
 } from '../../cluster/ipam/owners.ts';
 import { formatSides } from '../../cluster/ipam/sides.ts';
 import type { LinkState } from '../../cluster/link-states.ts';
+import { isInMaintenance } from '../../cluster/maintenance.ts';
 import { NO_HOST, type RemovedPeer } from '../../cluster/members/removed-peers.ts';
 import { detectPartition } from '../../cluster/partitions.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
@@ -301,7 +302,7 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   const oldNames = findOldNames(context).filter(({ isSure }) => isSure);
   const isCutOffOrDown = (owner: UnreachableOwner): boolean => {
     const isOldName = oldNames.some(({ name }) => name === owner.name);
-    if (isOldName) return false;
+    if (isOldName || isInMaintenance(context, identities.byPeer(owner).id ?? owner.name)) return false;
     const isMember = identities.byPeer(owner).id !== null;
     // An owner that is not a member, and that some peers still see, is not down.
     return isMember || reportsSeeingPeer(reports, owner.name).length === 0;

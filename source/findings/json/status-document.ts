@@ -1,9 +1,10 @@
 import type { Millis } from '../../base/time.ts';
-import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import type { ClusterView, Maintenance, PeerView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers/listing.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { listGaps } from '../../cluster/gaps.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
+import { hostsInMaintenance } from '../../cluster/maintenance.ts';
 import { stageOf } from '../../cluster/members/stages.ts';
 import { changedSinceTest } from '../../cluster/traffic/path-faults.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
@@ -41,6 +42,7 @@ export function statusDocument(view: ClusterView, { at, now, lock, advise }: Sta
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
+    ...(view.maintenance && { maintenance: maintenanceDocument(view, view.maintenance) }),
     notChecked: listGaps(view).map(({ host, subject, cause, because }) => ({
       address: host,
       subject,
@@ -59,6 +61,15 @@ export function statusDocument(view: ClusterView, { at, now, lock, advise }: Sta
     }),
   };
 }
+
+const maintenanceDocument = (view: ClusterView, { title, position, who, reason, since }: Maintenance) => ({
+  hosts: [...hostsInMaintenance(view)],
+  title,
+  position,
+  who,
+  reason,
+  since,
+});
 
 export const findingDocument = (view: ClusterView, finding: Finding): StatusDocument['findings'][number] => {
   const { id, severity, title, because, blocked, fix } = finding;

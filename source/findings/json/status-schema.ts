@@ -137,6 +137,17 @@ export const statusSchema = z
       mesh: z.object({ configured: count, connected: count, majority: count, cliques: z.array(ids) }),
     }),
     lock,
+    maintenance: z
+      .object({
+        hosts: ids.describe('The hosts in their turn. What the change does to them is no finding'),
+        title: z.string(),
+        position: z.string().describe('Such as "host 2 of 5"; empty before the first step'),
+        who: z.string(),
+        reason: z.string(),
+        since: z.string().describe('When the turn of these hosts began'),
+      })
+      .optional()
+      .describe('The planned work; absent unless a change runs and its console is alive'),
     notChecked: z
       .array(
         z.object({

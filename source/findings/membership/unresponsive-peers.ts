@@ -4,6 +4,7 @@ import { endSentence, hostsWithVerb, listHosts } from '../../base/text/formattin
 import { consoleCommand, hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
+import { isInMaintenance } from '../../cluster/maintenance.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import {
@@ -243,7 +244,9 @@ export const reportSilentPeers = (context: FindingContext) => {
     });
   };
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
-  const maybeUp = context.peers.filter((peer) => isSilent(peer) && !isDown(peer));
+  const isExpectedAway = ({ id, host: { poll } }: Member) =>
+    isInMaintenance(context, id) && !(poll?.kind === 'silent' && isRefusedLogin(poll.why));
+  const maybeUp = context.peers.filter((peer) => isSilent(peer) && !isDown(peer) && !isExpectedAway(peer));
   const silent = maybeUp.filter(({ host }) => !hostKeyFault(host));
   const asking = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) === 'person');
   return [

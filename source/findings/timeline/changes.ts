@@ -11,7 +11,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseAuditLog, parseLockNote } from '../../lock/note.ts';
-import { formatStepPosition } from '../../lock/record.ts';
+import { formatPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
 
 // Makes a timeline entry of each change. A change holds a cluster-wide lock, and a `LockNote` records that somebody
@@ -110,7 +110,7 @@ export function outcomeOf(
   const record = lock?.record;
   if (record?.id !== last.id) return { severity: 'info', text: 'result not known' };
   if (lock?.kind === 'held') return { severity: 'info', text: 'running' };
-  const place = record.step === null ? '' : formatStepPosition(record.step.place);
+  const place = formatPosition(record);
   return { severity: 'warning', text: place === '' ? 'paused' : `paused at ${place}` };
 }
 
@@ -153,7 +153,9 @@ function changeEntry(sources: ChangeSources, notes: Group<LockNote>, skew: numbe
  */
 export function changeEntries(sources: ChangeSources): readonly Entry[] {
   const { view, records, lock } = sources;
-  const current = lock?.record ? [noteOfRecord('taken', lock.record)] : [];
+  const current = lock?.record
+    ? [{ ...noteOfRecord('taken', lock.record), title: lock.record.step?.activity?.title }]
+    : [];
   const notes = [...peersNotes(view), ...records.flatMap(localNotes), ...current].sort(
     (a, b) => a.epoch - b.epoch,
   );

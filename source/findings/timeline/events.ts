@@ -4,10 +4,12 @@ import {
   describePeer,
   describeQuorum,
   displayName,
+  hostDisplayName,
   peerStatus,
   type StyledText,
 } from '../../cluster/describe/peer-status.ts';
 import { linkState } from '../../cluster/link-states.ts';
+import { hostsInMaintenance, isInMaintenance } from '../../cluster/maintenance.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { hasStaleData } from '../../cluster/members/returned-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -204,11 +206,41 @@ function settledProblemEvents(previous: ClusterView, next: ClusterView): readonl
   return problemEvents(previous.memory.settled ?? previous, next);
 }
 
+/** Returns an event for each host whose maintenance has begun or ended. */
+function turnEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const only = (view: ClusterView, other: ClusterView, turn: ViewChange['turn'], what: string) =>
+    [...hostsInMaintenance(view)]
+      .filter((id) => !isInMaintenance(other, id))
+      .map(
+        (peer): ViewChange => ({
+          peer,
+          severity: 'info',
+          text: `${hostDisplayName(view, peer)}: ${what}`,
+          what,
+          turn,
+        }),
+      );
+  return [
+    ...only(previous, next, 'ends', 'maintenance ended'),
+    ...only(next, previous, 'begins', 'in maintenance'),
+  ];
+}
+
+/** Returns the events between two views, without those of hosts in maintenance. */
+export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const isPlanned = ({ peer, peers = peer ? [peer] : [], weight }: ViewChange) =>
+    weight !== 'urgent' && peers.length > 0 && peers.every((id) => isInMaintenance(next, id));
+  return [
+    ...turnEvents(previous, next),
+    ...eventsBesideChange(previous, next).filter((one) => !isPlanned(one)),
+  ];
+}
+
 /**
  * Returns the events between two views. While a change runs, the events that it may have caused are
  * suppressed. When it ends, the new view is compared with the view from before its start, to report lasting effects.
  */
-export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+function eventsBesideChange(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const events = [
     ...memberEvents(previous, next),
     ...stateEvents(previous, next),

@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import { isInMaintenance } from '../../cluster/maintenance.ts';
 import type { EventLine } from '../../host/inventory.ts';
 import { collectFindings } from '../index.ts';
 import { type ChangeSources, changeEntries } from './changes.ts';
@@ -72,6 +73,16 @@ const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly E
     return hasEvent ? [] : { wall, severity, text: `Noticed: ${title}` };
   });
 
+/** Whether a host was in maintenance at about this time, as far as this console saw. */
+function wasInMaintenance({ view, seen }: TimelineSources, id: string, wall: number): boolean {
+  const turns = seen.filter(({ peer, turn }) => peer === id && turn);
+  if (turns.some((event) => Math.abs(event.wall - wall) <= SLACK)) return true;
+  const last = turns.find((event) => event.wall <= wall);
+  if (last) return last.turn === 'begins';
+  // The console may have been opened during the turn.
+  return isInMaintenance(view, id) && wall >= Date.parse(view.maintenance?.since ?? '') - SLACK;
+}
+
 /**
  * Returns what happened in a cluster, newest first. Each fact is there once, from the source that knows it best: a host
  * itself, then the peers that lost it, then the console.
@@ -80,7 +91,9 @@ export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
   const { view, wall: now, seen } = sources;
   const outages = new Map(view.peers.map(({ id, host }) => [id, findOutages(host.history)]));
   const losses = findLosses(view).filter(
-    ({ peer, from }) => !outages.get(peer)?.some((outage) => outageExplains(outage, 'stopped', from)),
+    ({ witness, peer, from }) =>
+      !outages.get(peer)?.some((outage) => outageExplains(outage, 'stopped', from)) &&
+      ![witness, peer].some((id) => wasInMaintenance(sources, id, from)),
   );
   const lossesOf = Map.groupBy(losses, ({ peer }) => peer);
   // One peer of each group is enough: the lost link h1-h2 has the group [h1, h2], and an outage of either explains it.
@@ -97,7 +110,12 @@ export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
     return !isLoggedByHosts(event.absence, event.wall) && !leadsToDown(event, seen);
   });
   const entries = [
-    ...view.peers.flatMap((peer) => hostEntries(view, peer)),
+    ...view.peers
+      .flatMap((peer) => hostEntries(view, peer))
+      .map(
+        (entry): Entry =>
+          wasInMaintenance(sources, entry.peer ?? '', entry.wall) ? { ...entry, severity: 'info' } : entry,
+      ),
     ...contactEntries(view, losses),
     ...changeEntries(sources).map((entry) => ({ ...entry, wall: Math.min(entry.wall, now) })),
     ...undatedFindings({ ...sources, seen: unlogged }),

@@ -26,6 +26,8 @@ export type ViewChange = {
   /** The key of the finding that it announces. */
   readonly findingKey?: string;
   readonly absence?: Absence;
+  /** Set if the maintenance of `peer` begins or ends. */
+  readonly turn?: 'begins' | 'ends';
   /**
    * Whether running maintenance can explain the event: never if `urgent`, always if `minor`. If unset, that depends
    * on which peers the maintenance touches.

@@ -7,6 +7,7 @@ import { sightingsOf } from '../../cluster/identity/sightings.ts';
 import { addressInCluster } from '../../cluster/members/cluster-address.ts';
 import { lockMembers } from '../../cluster/members/queries.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
+import { reasonMayBeAlive } from '../../host/connection-problem.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
@@ -87,7 +88,14 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
     await untilFilesRead(session, clock);
     const status = await lockClient.status(members(), members(), (id) => {
       const peer = findHostConfig(session, id);
-      return peer === null ? notInConfig : viewer(parts.read(id), peer);
+      if (peer === null) return notInConfig;
+      // The wait for a host that is off would keep the news of all others back.
+      const poll = session.snapshot().view.peers.find((one) => one.id === id)?.host.poll;
+      const isOff =
+        poll?.kind === 'silent' && poll.why.layer === 'ssh' && reasonMayBeAlive(poll.why) === null;
+      return isOff
+        ? { kind: 'unreachable', why: poll.why.sharedText ?? poll.why.text }
+        : viewer(parts.read(id), peer);
     });
     return toLockView(status);
   };

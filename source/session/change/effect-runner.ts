@@ -14,13 +14,14 @@ import { type InspectorParts, startInspector } from './inspector.ts';
 import type { ActiveChange, ChangeState } from './model.ts';
 import type { HostAccess } from './send-commands.ts';
 import { sendStepCommands } from './send-step.ts';
-import { createStepAnnouncer, type StepAnnouncer } from './step-announcer.ts';
+import { type AnnounceListener, createStepAnnouncer, type StepAnnouncer } from './step-announcer.ts';
 
 // The engine of a change is a pure state machine: from its state, the `Run`, and an event it returns the next state and
 // effects. This file performs those effects. A plan runs the same way, but only checks, and changes nothing.
 
 /** The lock, shells and log that are needed to change hosts. */
 type ChangingParts = HostAccess &
+  AnnounceListener &
   LogFile & {
     /**
      * Updates the config, and returns what kept it from that. It runs before the lock is released, so that after a crash
@@ -89,7 +90,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const ending = Promise.withResolvers<void>();
   const log = createChangeLog(changing, clock, currentRun);
   // The announcer writes the current step into the lock records on the peers, so that anybody can resume there.
-  const announcer = createStepAnnouncer(changing, clock, () => ({ run, entries: log.entries() }));
+  const announcer = createStepAnnouncer(changing, parts, () => ({ run, entries: log.entries() }));
   // The inspector polls and reads the hosts, and hands the results to the engine's checks.
   const inspector = startInspector(parts, currentRun, (context) => dispatch({ kind: 'context', context }));
 

@@ -7,13 +7,14 @@ import {
   isChangeKind,
   runningChange,
 } from '../../change/procedures/index.ts';
+import { changedHosts, changesMembers, type Maintenance } from '../../cluster/cluster-view.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LockEvidence } from '../../lock/consent.ts';
 import type { ChangeNotice } from '../../lock/notice.ts';
-import { formatStepPosition, type LockRecord } from '../../lock/record.ts';
+import { formatPosition, type LockRecord } from '../../lock/record.ts';
 import type { LockStatus } from '../lock/lock-client.ts';
-import type { Session } from '../model.ts';
+import type { MaintenanceNews, Session } from '../model.ts';
 
 // Presents the cluster's lock to people: as a `LockView`, a line of text or JSON. The lock's record names the change that
 // took it.
@@ -116,13 +117,46 @@ export const buildLockView = (
   }
 };
 
+/** Returns the title of the change in a lock record. */
+const titleOfRecord = ({ procedure, target, newHosts, step }: LockRecord, nameOf: HostNameLookup): string => {
+  if (step?.activity) return step.activity.title;
+  const host = target === null ? null : nameOf(target);
+  return isChangeKind(procedure)
+    ? describeChangeKind(procedure, host, newHosts?.map(nameOf))
+    : `${procedure} ${host ?? ''}`.trim();
+};
+
+/** Returns the work of the change whose console holds the lock with this record. */
+export function maintenanceOfRecord(record: LockRecord): Maintenance {
+  const { procedure, target, addresses = changedHosts(record), who, reason, startedAt, step } = record;
+  const { turn = [], since = startedAt, edits = false } = step?.activity ?? {};
+  // A dead peer has no turn, since no command reaches it.
+  const named = changesMembers(runningChange(procedure, target)) ? addresses : [];
+  return {
+    title: titleOfRecord(record, String),
+    position: formatPosition(record),
+    who,
+    reason,
+    since,
+    hosts: turn === 'all' ? turn : [...new Set([...named, ...turn])],
+    edits,
+  };
+}
+
+/** Returns what a reading of the lock says of planned work; undefined while the lock is being taken or released. */
+export function maintenanceNews(view: LockView): MaintenanceNews | undefined {
+  if (view.kind === 'held') return view.record ? maintenanceOfRecord(view.record) : undefined;
+  if (view.kind === 'free') return 'ended';
+  return view.kind === 'left-behind' ? 'abandoned' : 'unknown';
+}
+
 /**
  * Tells the session which change holds the lock, so that the effects of that change aren't reported as findings. A free
  * or abandoned lock clears the session's change; any other state leaves it, since the change may still run.
  * Returns `view` unchanged.
  */
 export const followLock = (
-  session: Pick<Session, 'setChange' | 'setLockState' | 'addSightings'>,
+  session: Pick<Session, 'setChange' | 'setMaintenance' | 'setLockState' | 'addSightings'>,
   view: LockView,
 ): LockView => {
   // The session only compares this text with the last one, to notice that the lock has changed hands.
@@ -135,6 +169,8 @@ export const followLock = (
   if (record !== null && isChangeKind(record.procedure))
     session.setChange(runningChange(record.procedure, record.target, record.newHosts));
   else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
+  // This console's own change tells of each step before the peers have it.
+  if (!(view.kind === 'held' && view.whose === 'this-console')) session.setMaintenance(maintenanceNews(view));
   return view;
 };
 
@@ -166,16 +202,11 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
 /** A function that returns the display name of a host. */
 type HostNameLookup = (id: HostAddress) => string;
 
-/** Describes the change in a lock record: `add h6: step 3 of 5 (CHG-77)`. */
-export const describeLockedChange = (
-  { procedure, target, newHosts, step, reason }: LockRecord,
-  nameOf: HostNameLookup,
-): string => {
-  const host = target === null ? null : nameOf(target);
-  const work = isChangeKind(procedure)
-    ? describeChangeKind(procedure, host, newHosts?.map(nameOf))
-    : `${procedure} ${host ?? ''}`.trim();
-  const position = step === null ? '' : formatStepPosition(step.place);
+/** Describes the change in a lock record: `Add h6: step 3 of 5 (CHG-77)`. */
+export const describeLockedChange = (record: LockRecord, nameOf: HostNameLookup): string => {
+  const { reason } = record;
+  const work = titleOfRecord(record, nameOf);
+  const position = formatPosition(record);
   const place = position === '' ? 'nothing was changed yet' : position;
   return reason === '' ? `${work}: ${place}` : `${work}: ${place} (${reason})`;
 };

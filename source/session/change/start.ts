@@ -22,6 +22,7 @@ import type { HeldLock } from '../lock/held-lock.ts';
 import { createHostReader, createPlanReader } from '../read-host.ts';
 import { createTrafficTester } from '../traffic/test-traffic.ts';
 import { runEffects } from './effect-runner.ts';
+import { maintenanceOfRecord } from './lock-view.ts';
 import { type ActiveChange, type ChangeServiceParts, type ChangeState, refuse } from './model.ts';
 
 /** Starts a plan, which keeps running the checks of a change. It has no lock and no way to change anything. */
@@ -193,6 +194,7 @@ export const startLockedChange = async (
       entries: [...journal.earlier, opened],
       resume: parts.resume ?? renderForView(view, consoleCommand('resume')),
       append: journal.append,
+      onAnnounced: (written) => session.setMaintenance(maintenanceOfRecord(written)),
       onFinished: () => {
         const isTargetPeerNow = changesMembership ? running.effect === 'adds' : undefined;
         session.setChange({ ...running, isPeer: isTargetPeerNow });
@@ -205,6 +207,7 @@ export const startLockedChange = async (
       endPolling();
       journal.close();
       session.setChange(null);
+      session.setMaintenance(maintenance.snapshot().run.ended?.how === 'finished' ? 'ended' : 'abandoned');
     },
   });
   maintenance.subscribe(() => {

@@ -6,8 +6,10 @@ import { ROLLBACK_CHECK_ID } from '../../change/steps/step.ts';
 import { buildTasks, taskPosition } from '../../change/tasks/tasks.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { boundedNotes, type LockStep } from '../../lock/record.ts';
+import { boundedNotes, type LockRecord, type LockStep } from '../../lock/record.ts';
 import { ANNOUNCE_TIMEOUT } from '../lock/held-lock.ts';
+import type { Session } from '../model.ts';
+import { buildActivity } from './activity.ts';
 import { createListWriter } from './host-lists.ts';
 import type { HostAccess } from './send-commands.ts';
 
@@ -35,10 +37,13 @@ export type StepAnnouncer = {
   readonly flush: () => Promise<unknown>;
 };
 
+/** Is told of each record as it goes out to the peers, which is before the command of its step does. */
+export type AnnounceListener = { readonly onAnnounced?: (record: LockRecord) => void };
+
 /** Creates the announcer of a change. Without `access`, as in a plan, it writes nothing. */
 export const createStepAnnouncer = (
-  access: HostAccess | null,
-  clock: Clock,
+  access: (HostAccess & AnnounceListener) | null,
+  { clock, session }: { readonly clock: Clock; readonly session: Pick<Session, 'snapshot'> },
   current: () => { readonly run: Run; readonly entries: readonly JournalEntry[] },
 ): StepAnnouncer => {
   const writeLists = access && createListWriter(access);
@@ -52,7 +57,8 @@ export const createStepAnnouncer = (
     if (access === null || writeLists === null) return false;
     const { run, entries } = current();
     const notes = await writeLists(run, stateToRecord(run));
-    return access.lock.announce(
+    const { record } = access.lock.report();
+    const isWritten = access.lock.announce(
       {
         index: run.at + 1,
         of: run.phases.length,
@@ -61,9 +67,12 @@ export const createStepAnnouncer = (
         sent,
         notes: boundedNotes(notes),
         handover: buildHandover(run, entries),
+        activity: buildActivity(run, sent, { record, view: session.snapshot().view, clock }),
       },
       ANNOUNCE_TIMEOUT * (run.context ? waitFactor(run.context.view) : 1),
     );
+    access.onAnnounced?.(access.lock.report().record);
+    return isWritten;
   };
 
   return {

@@ -10,7 +10,13 @@ import {
 } from '../../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { collectFindings, describeHealth } from '../../findings/index.ts';
-import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../findings/verdict.ts';
+import {
+  isKnownVerdict,
+  isOnlyMaintenance,
+  judgeCluster,
+  type Verdict,
+  verdicts,
+} from '../../findings/verdict.ts';
 import { loginWaitsFor } from '../../host/host-state.ts';
 import { hasKnownOwner, type LockView, lockDocument, lockLine } from '../change/lock-view.ts';
 
@@ -134,6 +140,7 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
   }
   if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished: resume it' };
   if (lock?.kind === 'broken') return { tone: 'critical', text: "the lock can't be read" };
+  if (isOnlyMaintenance(view)) return health;
   if (verdict === 'not-checked') return { ...health, tone: 'unknown' };
   const soundsBetterThanVerdict = ['good', 'info'].includes(health.tone) && verdict !== 'healthy';
   if (soundsBetterThanVerdict)

@@ -1,3 +1,4 @@
+import { describeWork } from '../../cluster/describe/maintenance.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { describeChangeInLock, lockLine } from '../../session/change/lock-view.ts';
@@ -57,6 +58,9 @@ function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
   const { view: lockView } = lock;
   if (isChangeOpen(change) || isReleasingOwnLock(context) || lockView === null) return null;
+  const { maintenance } = model.view;
+  if (maintenance && lockView.kind === 'held')
+    return [span('· ', 'info'), span(describeWork(maintenance), 'strong')];
   const key = lockView.kind === 'left-behind' && context.can.change ? 'u resume' : '';
   const names = viewNames(model.view);
   if (describeChangeInLock(lockView, names.host) === null) return null;

@@ -1,6 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatCount, upperFirst } from '../../base/text/formatting.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { hostsInMaintenance } from '../../cluster/maintenance.ts';
 import { describeTraffic, summarizeTraffic } from '../../cluster/traffic/describe.ts';
 import { describeLastTest } from '../../cluster/traffic/describe-last-test.ts';
 import { isFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
@@ -36,15 +37,26 @@ function linkList(view: ClusterView, columns: number): readonly Line[] {
   if (broken.length > 0) return broken;
   const count = view.peers.length;
   const pairs = formatCount((count * (count - 1)) / 2);
+  if (hostsInMaintenance(view).size > 0)
+    return wrapWithLabel(
+      span('○ ', 'info'),
+      'No link is missing apart from those of the maintenance.',
+      columns,
+    );
   if (view.quorum.mesh.answering === count)
     return wrapWithLabel(span('✔ ', 'good'), `All ${pairs} pairs are linked.`, columns);
   return wrapWithLabel(span('? ', 'unknown'), 'Not all peers have answered.', columns);
 }
 
 /** Creates a pane with a matrix, and its legend in the frame. */
-const matrixPane = (title: string, width: number, matrix: readonly Line[], signs: Line): PaneContent => ({
+const matrixPane = (
+  title: string,
+  width: number,
+  matrix: readonly Line[],
+  explain: (matrix: readonly Line[]) => Line,
+): PaneContent => ({
   ...thinPane(title, width, matrix),
-  footer: [span(' '), ...signs, span(' ')],
+  footer: [span(' '), ...explain(matrix), span(' ')],
 });
 
 /** Returns the pane with the links between the routers, in at most `room` lines of text. */
@@ -52,10 +64,11 @@ export function linksPane({ model }: ScreenContext, width: number, room: number)
   const columns = textWidth(width);
   if (!hasRoomForMatrix(model, width, room))
     return thinPane('links', width, firstLines(linkList(model.view, columns), room, allLinksKey));
-  return matrixPane('links', width, peerMatrix(model, columns, signOfLink), linkLegend);
+  return matrixPane('links', width, peerMatrix(model, columns, signOfLink(model.view)), linkLegend);
 }
 
-const trafficLegend = legend([linkSign.established, 'works'], [linkSign.none, 'fails']);
+const trafficLegend = (matrix: readonly Line[]) =>
+  legend(matrix, [linkSign.established, 'works'], [linkSign.none, 'fails']);
 
 /** Returns a function that gives the symbol for what a test found between two peers. */
 const trafficSigns = memoize(({ pairs }: TrafficTest) => {

@@ -324,7 +324,11 @@ function useLockPolling(
     };
     checkIfDue();
     const unsubscribe = session.subscribe(checkIfDue);
+    const stopAsking = session.askLockFirst(async () => {
+      if (mayPollInBackground({ service, session }, controls.current())) await controls.checkLock();
+    });
     return () => {
+      stopAsking();
       unsubscribe();
       // Whoever leaves the lock screen has read why a change could not start.
       if (onLockScreen) controls.dropRefusal();

@@ -1,6 +1,12 @@
 import { groupsBy } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
-import { currentWork, type HostTurn, hostTurns, WORK_STATES } from '../../change/describe/maintenance.ts';
+import {
+  currentWork,
+  type HostTurn,
+  hostPosition,
+  hostTurns,
+  WORK_STATES,
+} from '../../change/describe/maintenance.ts';
 import { unpassedNote } from '../../change/describe/task-outcome.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
@@ -14,9 +20,10 @@ import {
   hostDisplayName,
   type StyledText,
 } from '../../cluster/describe/peer-status.ts';
+import { withoutMaintenance } from '../../cluster/maintenance.ts';
 import { outsidersIn } from '../../cluster/members/queries.ts';
 import type { HostState } from '../../host/host-state.ts';
-import { formatStepPosition } from '../../lock/record.ts';
+import { formatHostPosition, formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { troubleFirst } from '../dashboard/peer-list.ts';
 import {
@@ -161,7 +168,14 @@ const joiningState = ({ poll }: HostState) =>
  * Returns the live states of the peers in at most `height` lines. If there are too many for a line each,
  * those in one state share it.
  */
-function peersPane(view: ClusterView, { run, now }: ChangeState, width: number, height: number): PaneContent {
+function peersPane(
+  shown: ClusterView,
+  { run, now }: ChangeState,
+  width: number,
+  height: number,
+): PaneContent {
+  // The operator needs the real state of the host in its turn.
+  const view = withoutMaintenance(shown);
   const work = currentWork(run, now);
   const statusOf = (peer: PeerView): StyledText =>
     work?.host === peer.id && work.stage !== 'overdue'
@@ -247,11 +261,6 @@ export function progressBelow(
   return [checklistPane(change, 'steps', width - peersWidth, height), { ...peers, width: peersWidth }];
 }
 
-function hostPosition(turns: readonly HostTurn[]): string {
-  const index = turns.findIndex(({ isCurrent }) => isCurrent);
-  return index < 0 ? '' : `host ${index + 1} of ${turns.length}`;
-}
-
 /** Draws the progress of a change in one line, for a terminal without room for the checklist. */
 export function taskLine(model: ChangeState, columns: number): Line {
   const run = withPlannedState(model.run);
@@ -259,10 +268,9 @@ export function taskLine(model: ChangeState, columns: number): Line {
   const turns = hostTurns(model.run, model.now);
   // The number is that of the question, which may be ahead of the marks.
   const asked = askedRun(model.run);
-  const place =
-    turns.length > 0
-      ? hostPosition(hostTurns(asked, model.now))
-      : formatStepPosition(taskPosition(tasks, asked.at));
+  const host = hostPosition(hostTurns(asked, model.now));
+  const hostPlace = host ? formatHostPosition(host) : '';
+  const place = turns.length > 0 ? hostPlace : formatStepPosition(taskPosition(tasks, asked.at));
   const position = run.ended?.how === 'finished' ? '' : place;
   const withTitle = (title: string): Line => [
     span(title, 'strong'),

@@ -5,19 +5,21 @@ import { formatHosts, proseForView } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { describeTransports } from '../../cluster/describe/transport.ts';
 import { type LinkState, linkState } from '../../cluster/link-states.ts';
+import { isInMaintenance } from '../../cluster/maintenance.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import type { Drawing } from '../drawing.ts';
 import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
-import { indented, type Line, line, type Span, span, wrapWithLabel } from '../text/spans.ts';
+import { indented, type Line, line, plainText, type Span, span, wrapWithLabel } from '../text/spans.ts';
 import { type Column, drawTable } from '../text/table.ts';
 import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 
 const pending = span('◐', 'warning');
 const broken = span('✖', 'critical');
+const planned = span('○', 'info');
 
 /** The symbol for each state of one direction of a link. */
 export const linkSign: Readonly<Record<LinkState, Span>> = {
@@ -30,15 +32,26 @@ export const linkSign: Readonly<Record<LinkState, Span>> = {
   unknown: span('?', 'unknown'),
 };
 
-/** Draws the line that explains these symbols, and that of an unknown link. */
-export const legend = (...entries: readonly (readonly [sign: Span, meaning: string])[]): Line => [
-  ...entries.flatMap(([sign, meaning]) => [sign, span(` ${meaning}  `, 'dim')]),
-  linkSign.unknown,
-  span(' unknown', 'dim'),
-];
+/** Draws the line that explains the symbols in a matrix. It leaves out the others, so that a `✖` always means a fault. */
+export function legend(
+  matrix: readonly Line[],
+  ...entries: readonly (readonly [sign: Span, meaning: string])[]
+): Line {
+  const text = matrix.map(plainText).join();
+  return [...entries, [linkSign.unknown, 'unknown'] as const]
+    .filter(([sign]) => text.includes(sign.text))
+    .flatMap(([sign, meaning], index) => [span(index > 0 ? '  ' : ''), sign, span(` ${meaning}`, 'dim')]);
+}
 
-/** The line that explains the symbols of `linkSign`. */
-export const linkLegend = legend([linkSign.established, 'linked'], [pending, 'pending'], [broken, 'none']);
+/** Draws the line that explains the symbols in a matrix of links. */
+export const linkLegend = (matrix: readonly Line[]): Line =>
+  legend(
+    matrix,
+    [linkSign.established, 'linked'],
+    [pending, 'pending'],
+    [broken, 'none'],
+    [planned, 'planned'],
+  );
 
 const cellWidth = 3;
 
@@ -92,8 +105,14 @@ export function peerMatrix(
 }
 
 /** Returns the symbol for what a peer reports of its link to another; a dot if they need no direct link. */
-export const signOfLink = (from: PeerView, to: HostAddress): Span =>
-  from.indirect?.has(to) ? span('·', 'dim') : linkSign[linkState(from, to)];
+export const signOfLink =
+  (view: ClusterView) =>
+  (from: PeerView, to: HostAddress): Span => {
+    if (from.indirect?.has(to)) return span('·', 'dim');
+    const state = linkState(from, to);
+    const isPlanned = state !== 'established' && [from.id, to].some((id) => isInMaintenance(view, id));
+    return isPlanned ? planned : linkSign[state];
+  };
 
 /** Draws a sentence for each peer that lacks links, the one that lacks most first. */
 export const brokenLinkLines = (view: ClusterView, columns: number): readonly Line[] =>
@@ -134,7 +153,7 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   // The matrix scrolls sideways. `left` is the index of the first peer whose column is shown.
   const maxLeft = Math.max(0, peerCount - visibleCount);
   const left = Math.min(at.left ?? 0, maxLeft);
-  const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
+  const table = peerMatrix(model, columns - 1, signOfLink(model.view), left).map(indented);
   const brokenLinks = brokenLinkLines(model.view, columns - 1).map(indented);
   const transports = describeTransports(model.view).flatMap((text) =>
     wrapWithLabel(' ', proseForView(model.view, text), columns - 1),
@@ -146,7 +165,7 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
         ? 'LINKS'
         : `LINKS   columns ${left + 1}-${left + visibleCount} of ${peerCount} (Left, Right)`,
     lines: [
-      ...separated(brokenLinks, table, [indented(linkLegend)], groupLines(context), transports),
+      ...separated(brokenLinks, table, [indented(linkLegend(table))], groupLines(context), transports),
       ...(joining === null ? [] : [line(` ${joining}`)]),
     ],
     name: 'the links',

@@ -112,6 +112,8 @@ export function sampleSession(first: Model): Session & {
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},
     addSightings: () => {},
+    setMaintenance: () => {},
+    askLockFirst: () => () => {},
     setLockState: () => {},
     readAgain: async () => {},
     trackTrafficTest: () => {},

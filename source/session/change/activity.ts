@@ -1,0 +1,33 @@
+import { clean } from '../../base/text/clean.ts';
+import type { Clock } from '../../base/time.ts';
+import { withoutLeftOutHosts } from '../../change/checks/host-lookup.ts';
+import { hostPosition, hostTurns } from '../../change/describe/maintenance.ts';
+import type { Run } from '../../change/engine/run.ts';
+import { findProcedure } from '../../change/procedures/index.ts';
+import { renderForRun, titleOfChange, withFullNames } from '../../change/tasks/titles.ts';
+import { hasBegunToEdit, hostsInTurn } from '../../change/turn/current.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { addressInCluster } from '../../cluster/members/cluster-address.ts';
+import type { LockRecord, LockStep } from '../../lock/record.ts';
+
+/** Says for the lock record what a change is doing now. `record` is the one that it has written last. */
+export function buildActivity(
+  run: Run,
+  sent: LockStep['sent'],
+  { record, view, clock }: { readonly record: LockRecord; readonly view: ClusterView; readonly clock: Clock },
+): LockStep['activity'] {
+  const last = record.step?.activity;
+  // Until a resumed change has read its hosts, it doesn't know their names.
+  if (run.context === null && last) return last;
+  const isCreation = findProcedure(run.procedure.kind)?.members === 'new';
+  const hosts = isCreation ? withoutLeftOutHosts(run, record.peers) : hostsInTurn(run, sent === 'this');
+  const isAll = record.peers.every((id) => hosts.includes(id));
+  const turn = isAll ? 'all' : hosts.map((id) => addressInCluster(view, id));
+  return {
+    title: clean(renderForRun(withFullNames(run), titleOfChange(run)), 200),
+    host: hostPosition(hostTurns(run, clock.now())),
+    turn,
+    since: last && `${last.turn}` === `${turn}` ? last.since : new Date(clock.wall()).toISOString(),
+    edits: hasBegunToEdit(run) || last?.edits === true,
+  };
+}
