@@ -7,7 +7,8 @@ export const isAnyFrame = (lines: Lines): boolean => lines.some((line) => line !
 
 /** Whether every peer has answered and is linked. Until then the header counts the answers: "checked 7 of 25". */
 export const isFullGrid = ([header = '']: Lines): boolean =>
-  /(healthy|checking).*quorum ok: (\d+) of \2\b/.test(header) && !/checked \d+ of/.test(header);
+  /(healthy|checking).* (\d+) of \2(?: linked| peers linked|, \d+ needed)/.test(header) &&
+  !/checked \d+ of/.test(header);
 
 /** Whether the header gives its verdict, for which it also waits for the readings of the hosts. */
 export const isHealthy = (lines: Lines): boolean => isFullGrid(lines) && /healthy/.test(lines[0] ?? '');

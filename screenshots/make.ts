@@ -59,7 +59,7 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
   };
   const dashboard = await seen(
     screen,
-    /quorum ok: 5 of 5.*lock free[\s\S]*worker-06[\s\S]*worker-07[\s\S]*OPS-431/,
+    /5 of 5 linked.*lock free[\s\S]*worker-06[\s\S]*worker-07[\s\S]*OPS-431/,
   );
   frame(dashboard, 3, 'Five healthy peers. Add a sixth.', 'a');
   screen.type('a');
@@ -74,7 +74,7 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
     'add-3-update-peers',
   );
   await walk(screen);
-  const done = await seen(screen, /healthy +quorum ok: 6 of 6.*lock free/, 'add-4-done');
+  const done = await seen(screen, /healthy +6 of 6 linked.*lock free/, 'add-4-done');
   frame(done, 6, 'The final check has passed: 6 of 6 peers are linked.');
   // Its first frame is the dashboard, whose timeline has today's dates.
   if (!check) keep('add.svg', movieOf(frames, still));
@@ -103,7 +103,7 @@ const dashboardSession = (
 
 const sessions: readonly Session[] = [
   dashboardSession('broken', [140, 40], /worker-05 is down.*lock free/, '--names', 'site'),
-  dashboardSession('100-peers', [200, 50], /quorum ok: 99 of 100.*lock free/, '--peers', '100'),
+  dashboardSession('100-peers', [200, 50], /99 of 100 linked.*lock free/, '--peers', '100'),
   { size: [100, 30], demo: ['healthy', '--names', 'site', '--speed', '10'], go: wholeAdd },
   {
     size: [100, 25],
@@ -119,7 +119,7 @@ const sessions: readonly Session[] = [
     size: [80, 24],
     demo: ['old-weave'],
     go: async (screen) => {
-      await seen(screen, /quorum ok: 5 of 5/);
+      await seen(screen, /5 of 5 linked/);
       screen.type('U');
       await screen.until(/Upgrade to which weave/);
       screen.type('2.9.0');

@@ -30,15 +30,23 @@ function whyNotRead({ kind, text, sharedText = text, waitsFor, waitsForSudo }: C
   return { cause: 'failed', because: `the reading failed: ${sharedText}` };
 }
 
+/** Marks what a lack of root has hidden, unless the config declares that limit. */
+function withRefusals({ peer }: HostState, facts: HostFacts, gaps: readonly HostGap[]): readonly HostGap[] {
+  if (peer.sudo === 'never' || isReadAsRoot(facts)) return gaps;
+  const because = peer.sudo === 'prompt' ? 'sudo needs a password' : 'sudo refuses this account';
+  return gaps.map((gap) => (gap.cause === 'rights' ? { ...gap, because, isRefused: true } : gap));
+}
+
 export function readingGaps({ host, state }: Pick<PeerView, 'host' | 'state'>): readonly HostGap[] {
   const reading = currentReading(host);
   if (reading === null) return [{ subject: 'host', ...PENDING }];
   if (state === 'silent') return [{ subject: 'host', cause: 'unreachable', because: 'SSH fails' }];
   if (reading.kind === 'none') return [{ subject: 'host', ...whyNotRead(reading.why) }];
   const report = currentReport(host);
-  if (!report || !isUnitStarting(reading.facts)) return gapsInFacts(reading.facts, report);
+  const { facts } = reading;
+  if (!report || !isUnitStarting(facts)) return withRefusals(host, facts, gapsInFacts(facts, report));
   return [
-    ...gapsInFacts(reading.facts, null),
+    ...withRefusals(host, facts, gapsInFacts(facts, null)),
     { subject: 'firewall', ...unsupported("weave's unit is still starting") },
   ];
 }

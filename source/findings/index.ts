@@ -21,6 +21,7 @@ import { gapsWithLock, type LockSummary, listGaps } from '../cluster/gaps.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { countSides } from '../cluster/ipam/sides.ts';
 import { findMoves } from '../cluster/members/moves.ts';
+import { isRetired } from '../cluster/members/retired.ts';
 import { staysOut } from '../cluster/members/stages.ts';
 import { isFailedReading } from '../host/facts/fact-gaps.ts';
 import { currentHost } from '../host/host-state.ts';
@@ -36,7 +37,7 @@ import {
   SUGGEST_SYNC,
 } from './finding.ts';
 import { withAddByHandHint, withoutDecidingSync } from './membership/both-ways.ts';
-import { withRemovalAdvice } from './membership/unresponsive-peers.ts';
+import { reportRetirement, withRemovalAdvice } from './membership/unresponsive-peers.ts';
 import { isPlanned, reportMaintenance } from './planned-work.ts';
 import { withSymptoms } from './symptoms.ts';
 import {
@@ -174,13 +175,16 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   );
   // Traffic failures that only follow from a missing link are left out if a critical finding is there already.
   const isCritical = peerFindings.some(({ severity }) => severity === 'critical');
-  const findings = withoutRepairsOfLeavingPeers(view, [
+  const found = withoutRepairsOfLeavingPeers(view, [
     ...peerFindings,
     ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
     // These look for problems that would do harm only at the next start of weave.
     ...runFinders(context, latentFinders),
     ...reportMaintenance(context),
   ]);
+  const findings = isRetired(view)
+    ? [reportRetirement(context), ...found.filter(({ severity }) => severity === 'info')]
+    : found;
 
   const offerUnlessBlocked = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
     const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target, suggestedChange.args);
@@ -283,6 +287,7 @@ const describeFailedReadings = (view: ClusterView): StatusText => {
 const describeWithoutProblems = (view: ClusterView, lock?: LockSummary): StatusText => {
   const planned = maintenanceHeadline(view);
   if (planned) return planned;
+  if (isRetired(view)) return { tone: 'plain', text: 'retired' };
   // Most findings leave out the hosts that a running change is about.
   const changing = changedHosts(view.change);
   const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');

@@ -133,9 +133,9 @@ function healthPart({ model: { view } }: ScreenContext, health: StatusText): Par
 const shortestQuorumLevel = 2;
 
 function quorumPart({ model: { view, inventory } }: ScreenContext): Part {
-  const { tone, text, short = text, shortest = short } = describeQuorum(view);
-  const texts: Part['texts'] = [text, short, shortest];
-  const mayBeHidden = tone === 'good' || inventory.copy?.kind === 'snapshot';
+  const { tone, text, short = text, shortest = short, linked } = describeQuorum(view);
+  const texts: Part['texts'] = linked ? [linked, linked, linked] : [text, short, shortest];
+  const mayBeHidden = linked !== undefined || inventory.copy?.kind === 'snapshot';
   return { tone, texts: mayBeHidden ? [...texts, ''] : texts, isQuorum: true };
 }
 

@@ -10,7 +10,7 @@ import {
 it('adds a sixth peer with at most 7 keys, of which 3 confirm a step', { timeout: 300_000 }, async () => {
   const { demo, screen, end } = await openJourney({ scenario: 'healthy' });
   try {
-    await screen.until(/quorum ok: 5 of 5/);
+    await screen.until(/5 of 5 linked/);
     screen.type('a');
     await screen.until(/▸ .*127\.77\.0\.16/);
     screen.type('\r');
@@ -20,7 +20,7 @@ it('adds a sixth peer with at most 7 keys, of which 3 confirm a step', { timeout
     const list = [1, 2, 3, 4, 5, 6].map((n) => `127.77.0.1${n}`);
     for (const address of list)
       expect(environmentFile(demo, address)).toBe(`PEERS="${list.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);
-    await screen.until(/quorum ok: 6 of 6/);
+    await screen.until(/6 of 6 linked/);
     expect(await statusAfter(demo)).toMatchObject({
       members: list,
       phases: ['ready'],

@@ -8,6 +8,7 @@ import type { StepPosition } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost, silenceTexts } from '../checks/host-lookup.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
+import { savedDockerUpdateNotice } from '../checks/service/start.ts';
 import { isUnreachable } from '../engine/absence.ts';
 import { heldHosts } from '../engine/detour.ts';
 import { canEndWork, rebootStage, WORK_IS_DONE } from '../engine/maintenance.ts';
@@ -15,6 +16,7 @@ import { currentUnresolvedChecks, waitingResults } from '../engine/preconditions
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { movesDuring } from '../history/next-steps.ts';
+import { activeHosts } from '../hooks/state.ts';
 import { maintenanceOf, provedHost, type Step, startsWeave, stopsWeave } from '../steps/step.ts';
 import { buildTasks } from '../tasks/tasks.ts';
 import {
@@ -57,31 +59,44 @@ export function currentWork(run: Run, now: Millis): HostWork | null {
   return { host, stage: now - since > USUAL_REBOOT ? 'overdue' : stage, since };
 }
 
-/** Returns the question about the work on a host, or the wait for its reboot once that was announced. */
+/** Says whether a host was taken out of service before its stop, which decides what a person may do there. */
+function describeService({ saved }: Run, host: HostAddress, isStopped: boolean): Message {
+  if (activeHosts(saved, 'before-stop').includes(host))
+    return msg`${hostRef(host)} is drained${isStopped ? ', and weave is stopped there' : ''}.`;
+  return msg`${isStopped ? 'Weave is stopped there. ' : ''}${hostRef(host)} is not drained: no hook before-stop has run.`;
+}
+
+/** Returns the warning about updates for a host. A general one is given only with the first host. */
+function cautionOf(run: Run, step: Step, host: HostAddress): Message | null | undefined {
+  const isFirst = allSteps(run).find(maintenanceOf)?.id === step.id;
+  return isFirst || savedDockerUpdateNotice(run.saved, host) ? maintenanceOf(step)?.caution : null;
+}
+
+/** Returns the instruction for the work on a host, or the wait for its reboot once that was announced. */
 function workState(run: Run, step: Step, { host, since }: HostWork): StepState {
-  const { caution, mustReboot } = maintenanceOf(step) ?? {};
+  const { mustReboot } = maintenanceOf(step) ?? {};
+  const caution = cautionOf(run, step, host);
   const isAsking = run.phases[run.at]?.phase === 'ready';
   // While the change waits, it doesn't ask Docker.
   const isStopped =
     run.context !== null &&
     (isWeaveStopped(run.context, host) ??
       run.context.view.peers.some(({ id, state }) => id === host && state === 'stopped'));
-  const advice = mustReboot
-    ? msg`Reboot ${hostRef(host)} now. The console notices that, and goes on by itself.`
-    : msg`Do your work on ${hostRef(host)} now. After a reboot, the change goes on by itself.`;
-  const seen = [...(isStopped ? [step.why] : []), advice, ...(caution ? [caution] : [])].map((text) =>
+  const advice = 'After a reboot, the change goes on by itself.';
+  const seen = [describeService(run, host, isStopped), advice, ...(caution ? [caution] : [])].map((text) =>
     indentedLine(text),
   );
   const actions = [
-    ...(isAsking ? [panelAction('yes', '', 'wait for reboot')] : []),
     ...(canEndWork(run, step)
       ? [panelAction('work-done', `${WORK_IS_DONE}, and no reboot is needed`, 'work is done')]
       : []),
+    // The reboot needs no key, so none is shown. Whoever has answered each question by `y` may do so here, too.
+    ...(isAsking ? [panelAction('yes', '', '')] : []),
     ...(isAsking ? rollbackAction(run, step) : []),
     ...skipAction(run, step).map((skip) => (mustReboot ? skip : onlyInKeyBar(skip))),
     onlyInKeyBar(leaveAction(run)),
   ];
-  if (isAsking) return panel('decision', 'your decision', [msg`${step.title}?`, '', ...seen], actions);
+  if (isAsking) return panel('decision', 'your work', [msg`${step.title} now.`, '', ...seen], actions);
   const awaited = msg`Waiting for ${hostRef(host)} to reboot.`;
   return { title: 'maintenance', awaited, since, hosts: [host], needs: 'login', usualTime: 0, seen, actions };
 }

@@ -28,8 +28,8 @@ const jointDrain: Subject = (run) => {
   const drain = jointOutageIn(run, allSteps(run));
   if (drain === null) return [];
   const who = drain.isWholeSite ? 'all hosts' : listHosts(drain.hosts);
-  const text = msg`at most ${formatDuration(drain.atMost)} from the first drain on: ${who}`;
-  return [{ label: 'Outage', text: () => text, explanation: 'Meanwhile none of them is in service.' }];
+  const text = msg`${who}, for as long as their hooks take (limit: ${formatDuration(drain.atMost)})`;
+  return [{ label: 'Drained', text: () => text, explanation: 'Meanwhile none of them is in service.' }];
 };
 
 const outages: Subject = (run, context) =>

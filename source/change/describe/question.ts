@@ -1,5 +1,5 @@
 import { lowerFirst } from '../../base/text/formatting.ts';
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, messageKey, msg } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { waitingAnswer, wordToType } from '../engine/consent.ts';
 import { laterTurns } from '../engine/question.ts';
@@ -124,6 +124,18 @@ function undoLines(run: Run, steps: readonly Step[]) {
   return mergeUndos(undos).map((text, index) => line(index === 0 ? msg`Undo: ${text}` : text));
 }
 
+/** Whether this console has sent the same step to another host on this patch day. What holds for all is said once. */
+const repeatsLastTurn = (run: Run, { on, why }: Step): boolean =>
+  run.procedure.isPatchDay === true &&
+  allSteps(run).some(
+    (other) => other.on !== on && run.sent.has(other.id) && messageKey(other.why) === messageKey(why),
+  );
+
+function reasonLines(run: Run, step: Step, asked: readonly Step[]) {
+  const groupReason = hasGroupTitle(run, asked) ? step.group?.why : undefined;
+  return repeatsLastTurn(run, step) ? [] : [indentedLine(groupReason || step.why)];
+}
+
 /** Builds the panel that asks to confirm a step or a group of steps, with their outage, their effects, and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const needsTypedWord = step.confirmWord !== undefined;
@@ -132,12 +144,12 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const { context } = run;
   const atRisk = context && risksOf(run, context, asked);
   const outage = atRisk && describeOutage(run, context, atRisk.losses);
-  const risks = (atRisk ? describeRisks(run, context, atRisk) : []).map((risk) =>
+  const unfinished = repeatsLastTurn(run, step) ? { unfinished: [] } : {};
+  const risks = (atRisk ? describeRisks(run, context, { ...atRisk, ...unfinished }) : []).map((risk) =>
     indentedLine(risk, 'warning', '▲ '),
   );
   // If a failure has started a rollback, the question begins with it, unless this step is being retried.
   const rollbackCause = run.sent.has(step.id) ? undefined : run.rollbackCause;
-  const groupReason = hasGroupTitle(run, asked) ? step.group?.why : undefined;
   const isHighRisk = needsTypedWord || isIrreversible(run, asked);
   const caution = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
@@ -150,7 +162,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
       ...(risks.length > 0 ? [...risks, ''] : []),
       ...fallbackReasonLines(run, asked),
       ...questionEffectLines(run, asked),
-      indentedLine(groupReason || step.why),
+      ...reasonLines(run, step, asked),
       ...detailLines(run.context ? step.advice?.(run.context) : []),
     ],
     answerActions(run, step, phase, outage),

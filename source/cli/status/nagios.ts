@@ -2,6 +2,7 @@ import { clean } from '../../base/text/clean.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describeWork } from '../../cluster/describe/maintenance.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
+import { listGaps } from '../../cluster/gaps.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { collectFindings } from '../../findings/index.ts';
@@ -61,6 +62,12 @@ type CheckedCluster = {
   readonly isUnproved?: boolean;
 };
 
+/** Names a lack of rights in parentheses, since no second look will mend it; empty if there is none. */
+function whyRefused(view: ClusterView | undefined): string {
+  const gap = view && listGaps(view).find(({ isRefused }) => isRefused);
+  return gap ? ` (${gap.because})` : '';
+}
+
 /** Returns the plugin's state and text for one cluster. `answeredView` is its view, if its peers have answered. */
 const judge = ({
   summary,
@@ -79,7 +86,7 @@ const judge = ({
   });
   if (verdict === 'healthy' && isUnproved) return result('UNKNOWN', 'some traffic could not be tested');
   if (view && isOnlyMaintenance(view) && !isUnproved) return result('OK');
-  if (verdict === 'not-checked') return result('UNKNOWN');
+  if (verdict === 'not-checked') return result('UNKNOWN', `${headline.text}${whyRefused(view)}`);
   if (verdict === 'healthy') return result('OK');
   if (verdict === 'no-quorum' || headline.tone === 'critical') return result('CRITICAL');
   return result('WARNING');

@@ -5,6 +5,7 @@ import { wrapLine, wrapMessage } from '../../base/text/wrap-message.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
+import { mayOnlyLook } from '../../cluster/account.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount, formatKnownCount } from '../../cluster/containers/listing.ts';
 import { describeUnchecked } from '../../cluster/describe/gaps.ts';
@@ -54,8 +55,8 @@ export const findingLines = (
     ...detail(because),
     ...detail(adviceGivenLock(lock, finding, lockCommands)),
   ];
-  // No change can start while the cluster is locked, so no command is offered.
-  if (isLocked(lock)) return lines;
+  // No change can start while the cluster is locked, nor by an account that may only look.
+  if (isLocked(lock) || mayOnlyLook(view)) return lines;
   if (fix) {
     // Nobody needs to vouch for the death of a host that is seen to be reset.
     const isSeenReset =

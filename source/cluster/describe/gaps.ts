@@ -30,6 +30,9 @@ export function describeGaps(gaps: readonly Gap[]): readonly Message[] {
 /** The causes that are listed, worst first. The header or a finding already tells of the others. */
 const LISTED_CAUSES: readonly Gap['cause'][] = ['failed', 'rights', 'unsupported'];
 
+const REFUSAL_ADVICE =
+  'Allow sudo without a password, or declare the limit by "sudo": "never" in the config.';
+
 /** Returns the sentences that say what was not checked in a cluster, or only in the subjects that `isWanted` picks. */
 export function describeUnchecked(
   view: GapView,
@@ -42,7 +45,8 @@ export function describeUnchecked(
     const filters = msg`${listHosts(group)} ${describeFilters(group[0], group.length)}`;
     return msg`${filters}; only a test can tell whether containers can talk: ${consoleCommand('traffic')}`;
   });
-  return [...describeGaps(listed), ...untested];
+  const advice = listed.some(({ isRefused }) => isRefused) ? [REFUSAL_ADVICE] : [];
+  return [...describeGaps(listed), ...advice, ...untested];
 }
 
 /** Says where the path of the containers' packets was not checked. */

@@ -12,6 +12,7 @@ import { isInMaintenance, lacksOnlyPlannedLinks } from '../maintenance.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
 import { leavingPeer } from '../members/queries.ts';
+import { isRetired } from '../members/retired.ts';
 import { hasStaleData } from '../members/returned-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
 import { isOnlySlow } from '../slow-hosts.ts';
@@ -178,6 +179,7 @@ export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
   const real = peerStatus(peer, view);
   if (isInMaintenance(view, peer.id) && real !== 'stale-data')
     return { tone: 'info', text: 'in maintenance' };
+  if (isRetired(view)) return { tone: 'plain', text: 'not a peer' };
   if (isRestarting(peer)) return { tone: 'warning', text: 'restarting' };
   const status = real === 'degraded' && lacksOnlyPlannedLinks(view, peer) ? 'ready' : real;
   const trouble = status === 'ready' ? trafficTroubles(view).get(peer.id) : undefined;
@@ -209,8 +211,13 @@ function isOnlyMaintenanceMissing(view: ClusterView): boolean {
   );
 }
 
-/** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. `meaning` explains a loss. */
-type QuorumText = StatusText & { readonly shortest?: string; readonly meaning?: string };
+/** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. `meaning` explains a loss.
+ * `linked` stands in for all forms while the quorum is in no danger. */
+type QuorumText = StatusText & {
+  readonly linked?: string;
+  readonly shortest?: string;
+  readonly meaning?: string;
+};
 
 const WITHOUT_QUORUM =
   'Without a quorum, linked peers still carry traffic and give out their own addresses, but changes wait for a majority.';
@@ -220,7 +227,8 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   const { ipam } = view.quorum;
   const mesh = shownMajority(view);
   const up = view.reports.length;
-  if (view.peers.length === 0) return { tone: 'plain', text: 'no cluster: no peer is left', short: '' };
+  if (view.peers.length === 0 || isRetired(view))
+    return { tone: 'plain', text: 'no cluster: no peer is left', short: '' };
   if (isFresh(view.peers.map(({ host }) => host)))
     return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
   if (ipam.phase === 'awaiting-consensus')
@@ -233,9 +241,18 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   const linked = mesh.connected < up ? `, ${mesh.connected > 1 ? mesh.connected : 'none'} linked` : '';
   if (ipam.phase === 'idle' || ipam.phase === 'priming')
     return { tone: 'plain', text: `not primed: ${up} of ${mesh.configured} peers up${linked}` };
+  return describeMajority(view);
+};
+
+function describeMajority(view: ClusterView): QuorumText {
+  const mesh = shownMajority(view);
   const { majorityState, connected, configured, majority } = mesh;
   if (connected < configured && isOnlyMaintenanceMissing(view))
-    return { tone: 'plain', text: `${connected} of ${configured} peers linked`, shortest: '' };
+    return {
+      tone: 'plain',
+      text: `${connected} of ${configured} peers linked`,
+      linked: `${connected} of ${configured} linked`,
+    };
   if (majorityState === 'unknown')
     return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
 
@@ -246,13 +263,19 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
     short: `${verdict}: ${count}, ${majority} needed`,
     shortest: `${verdict}: ${count}`,
   });
-  if (majorityState === 'held') return withVerdict(connected < configured ? 'warning' : 'good', 'quorum ok');
+  if (majorityState === 'held') {
+    const isSafe = connected === configured || connected > majority;
+    return {
+      ...withVerdict(connected < configured ? 'warning' : 'good', 'quorum ok'),
+      ...(isSafe && { linked: `${count} linked` }),
+    };
+  }
   const stopped = stoppedByChange(view);
   if (stopped === null) return { ...withVerdict('critical', 'QUORUM LOST'), meaning: WITHOUT_QUORUM };
   const cause = `a change stopped ${stopped}`;
   const short = `${count}: ${cause}`;
   return { tone: 'warning', text: `${count} peers linked: ${cause}`, short, shortest: short };
-};
+}
 
 /** Returns the gap that keeps a peer's configuration from being compared, if there is one. */
 const configGap = (peer: PeerView) =>
@@ -265,6 +288,7 @@ const countComparable = memoize(
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
 const describeFiles = (peer: PeerView, view: ClusterView): StyledText => {
   const { peers, roster, maintenance } = view;
+  if (isRetired(view)) return { tone: 'plain', text: '-' };
   if (roster.observers.has(peer.id)) return { tone: 'plain', text: 'observer' };
   const words = peer.drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
   if (words.length > 0 && (maintenance?.edits || isInMaintenance(view, peer.id)))

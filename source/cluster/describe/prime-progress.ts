@@ -6,6 +6,7 @@ import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } f
 import { countSides } from '../ipam/sides.ts';
 import type { LinkFault } from '../link-states.ts';
 import { detectPartition } from '../partitions.ts';
+import { isNewlyPending } from '../pending-links.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
 import { formatHosts, renderForView } from './names.ts';
 import { displayName, type StatusText, type StyledText } from './peer-status.ts';
@@ -25,13 +26,15 @@ export const describeElection = (view: ClusterView, election: Election): readonl
     return [
       styled('critical', `There are ${countSides(view)} clusters, which can't merge. Don't run weave prime.`),
     ];
-  const udpWarnings = withoutUdp.map((id) =>
-    styled(
-      'warning',
-      `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: ` +
-        `prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
-    ),
-  );
+  const udpWarnings = withoutUdp
+    .filter((id) => !isNewlyPending(view.memory.pending, peer, id))
+    .map((id) =>
+      styled(
+        'warning',
+        `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: ` +
+          `prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
+      ),
+    );
   const isAllocated = allocated.agree.length > 0;
   if (isAllocated) return [describeAllocation(view, election), ...udpWarnings];
   if (stopped) return [summary(view, election)];

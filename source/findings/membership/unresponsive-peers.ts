@@ -84,6 +84,18 @@ export const reportNoCluster = (context: FindingContext) =>
     suggestedChange: suggestChange(createCluster.kind, null),
   });
 
+/** Notes that the last peer was removed. It stands for all problems that hosts without weave would have as peers. */
+export const reportRetirement = (context: FindingContext): RawFinding<'not-primed'> => ({
+  id: 'not-primed',
+  severity: 'info',
+  peers: [],
+  subject: ['retired'],
+  title: 'The cluster was retired',
+  because: 'Its last peer was removed, and weave runs on no host.',
+  remedy: msg`Take it out of your config and your monitoring, or use the hosts again: ${consoleCommand('create')}.`,
+  suggestedChange: suggestChange(createCluster.kind, context.isFresh ? null : undefined),
+});
+
 /** Reports peers on which weave runs, but doesn't answer. */
 export const reportHungPeers = (context: FindingContext) => {
   const peers = membersWhere(context, (peer) => peer.state === 'hung' && !isOnlySlow(peer));

@@ -2,6 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { allHostRefs, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { findMissingLink, type MissingLink, type PeerPair } from '../../cluster/missing-links.ts';
+import { isNewlyPending } from '../../cluster/pending-links.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type FindingContext, findingAbout, inConfigOrder, peersAtFault } from '../finding.ts';
@@ -36,7 +37,9 @@ const blockedPairs = (context: FindingContext): readonly PeerPair[] => {
     for (const [to, { since, last }] of links) {
       if (stateOf(from, to) !== 'pending') continue;
       const isOverdue = last - since >= BLOCKED_AFTER;
-      if (isOverdue || isOneWay(from, to, last)) pending.push([from, to]);
+      // The two ends of a new link get their first heartbeat at different times.
+      const isNew = isNewlyPending(context.memory.pending, from, to);
+      if (isOverdue || (!isNew && isOneWay(from, to, last))) pending.push([from, to]);
     }
   // Weave reports `no-forwarders` when no UDP transport of a link works. It also does so after a cut network, but
   // then the peers don't see each other.

@@ -9,13 +9,19 @@ import { allFacts, type FactName, factTable } from './table.ts';
 // A gap is something that was not checked: nothing is known to be wrong with it, and nothing is known to be right.
 
 /** The cause of a gap, and the same as a clause for people. */
-export type GapReason = { readonly cause: GapCause; readonly because: string };
+export type GapReason = {
+  readonly cause: GapCause;
+  readonly because: string;
+  /** Set if the account lacks rights that its config expects it to have. */
+  readonly isRefused?: true;
+};
 
 /** Something that was not checked on a host, and why. */
 export type HostGap = GapReason & { readonly subject: GapSubject };
 
 /** Whether a gap comes from a reading that should have worked. */
-export const isFailedReading = ({ cause }: GapReason): boolean => cause === 'failed' || cause === 'timeout';
+export const isFailedReading = ({ cause, isRefused }: GapReason): boolean =>
+  cause === 'failed' || cause === 'timeout' || isRefused === true;
 
 export const NEEDS_ROOT: GapReason = { cause: 'rights', because: 'that needs root' };
 export const unsupported = (because: string): GapReason => ({ cause: 'unsupported', because });

@@ -1,6 +1,6 @@
 import { majorityOf } from '../../base/majority.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
-import { consoleCommand, hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hasPart, hostRef, type Message, msg, partsOf } from '../../base/text/message.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { findProcedure, procedures } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
@@ -83,6 +83,15 @@ function adviceWhileRunning(record: LockRecord, finding: Finding, { see }: LockA
 
 const advisesChange = ({ suggestedChange, remedy }: Finding): boolean =>
   suggestedChange !== undefined || hasPart(remedy, 'command') || hasPart(remedy, 'change');
+
+/** Returns a finding for somebody who only looks: without the repairs that need a change or root. */
+export function withoutRepairs(finding: Finding): Finding {
+  const isPasted = (part: ReturnType<typeof partsOf>[number]) =>
+    typeof part !== 'string' && part.kind === 'shell' && !part.isInSentence;
+  if (!advisesChange(finding) && !partsOf(finding.remedy).some(isPasted)) return finding;
+  const remedy = finding.severity === 'info' ? '' : 'Tell somebody who may change the cluster.';
+  return { ...finding, remedy, fix: undefined, blockReason: undefined };
+}
 
 /** Without the record, nobody knows which hosts a change is about. So it may have caused whatever a change would repair. */
 function adviceGivenNotice(notice: ChangeNotice | undefined, finding: Finding): Message {

@@ -51,22 +51,40 @@ function describeEmptyList(filter: string, search: PeerList['search']): string {
   return `No peer matches "${filter}". No ${container} does either.`;
 }
 
-/** Draws what stands under the rows: that there are none, a host that is being added, and what is not checked. */
+const MAX_REMARK_LINES = 3;
+
+/** Draws what stands in for rows: that there are none, or a host that is being added. */
 function noteLines(context: ScreenContext, { peers, search }: PeerList, room: number): readonly Line[] {
   const { filter } = context.state;
   const joining = describeJoining(context.model.view);
   const lines: Line[] = [];
   if (peers.length === 0) lines.push(...paragraph(describeEmptyList(filter, search), room));
   if (joining !== null) lines.push(line(`  ${severityGlyph.info} ${joining}`, 'info'));
-  const { meaning } = describeQuorum(context.model.view);
-  if (meaning && search === null) lines.push(...paragraph(meaning, room));
-  if (search === null) lines.push(...firstLines(uncheckedLines(context, room), 3, 'f'));
   return lines;
+}
+
+/** Draws what a lost quorum means, and what is not checked, in at most `height` lines. */
+function remarkLines(
+  context: ScreenContext,
+  { search }: PeerList,
+  room: number,
+  height = Number.POSITIVE_INFINITY,
+): readonly Line[] {
+  if (search !== null) return [];
+  const { meaning } = describeQuorum(context.model.view);
+  const meaningLines = meaning ? paragraph(meaning, room) : [];
+  const quorum = meaningLines.length <= height ? meaningLines : [];
+  const rest = Math.min(MAX_REMARK_LINES, height - quorum.length);
+  return rest > 0 ? [...quorum, ...firstLines(uncheckedLines(context, room), rest, 'f')] : quorum;
 }
 
 /** Returns the lines that the table needs to show all its peers. */
 export const fullTableHeight = (context: ScreenContext, list: PeerList, paneWidth: number): number =>
-  frameHeight + headerHeight + list.peers.length + noteLines(context, list, textWidth(paneWidth)).length;
+  frameHeight +
+  headerHeight +
+  list.peers.length +
+  noteLines(context, list, textWidth(paneWidth)).length +
+  remarkLines(context, list, textWidth(paneWidth)).length;
 
 /** Returns the table of peers in at most `height` lines, scrolled so that the cursor is in it. */
 export function peerTable(
@@ -81,7 +99,10 @@ export function peerTable(
   const isFramed = height >= minFramedHeight - 1;
   const linesBelowHeader = Math.max(1, height - headerHeight - (isFramed ? frameHeight : 0));
   const minPeerRows = Math.min(3, peers.length);
-  const notes = noteLines(context, list, innerWidth).slice(0, Math.max(0, linesBelowHeader - minPeerRows));
+  const standIns = noteLines(context, list, innerWidth).slice(0, Math.max(0, linesBelowHeader - minPeerRows));
+  // Remarks get only the lines that the peers leave.
+  const spareLines = linesBelowHeader - standIns.length - peers.length;
+  const notes = [...standIns, ...remarkLines(context, list, innerWidth, spareLines)];
   const pageRows = Math.max(1, linesBelowHeader - notes.length);
   const top = windowTop(context.state.top, cursor, pageRows, peers.length);
   const shown = peers.slice(top, top + pageRows);

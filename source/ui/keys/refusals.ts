@@ -1,5 +1,6 @@
 import { render } from '../../base/text/render.ts';
 import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
+import { mayOnlyLook } from '../../cluster/account.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
@@ -21,6 +22,7 @@ export const whyReadOnly = ({ inventory }: ScreenContext['model']): string => {
 export const whyChangeCannotStart = (context: ScreenContext): string | null => {
   const { can, lock, change, model } = context;
   if (!can.change) return whyReadOnly(model);
+  if (mayOnlyLook(model.view)) return 'This account may only look. A change needs a shell, and root or sudo.';
   if (change?.run.ended === null)
     return isOnlyWatching(change.run) ? null : 'A change is in progress: w shows it.';
   const isReleasing = isReleasingOwnLock(context);

@@ -24,7 +24,7 @@ export const manyNames: Incident = {
     await ask(site, `find ${inWeaveDns(`customer-0${COUNT}.shop.staging`)}`, 0);
 
     const screen = operator.open(['restart', 'h2', '--maintenance']);
-    await followScreens(screen, { isOver: (text) => text.includes('Patch or reboot h2?') }).finally(() =>
+    await followScreens(screen, { isOver: (text) => text.includes('Patch or reboot h2 now') }).finally(() =>
       screen.kill('SIGKILL'),
     );
     for (const peer of site.peers) await peer.run('rm /var/lib/weave-console/lock.json');

@@ -14,7 +14,7 @@ import { frame, plain } from '../../support/screens/scenes.ts';
 
 // What somebody sees who only watches while a colleague makes a change.
 
-const [h1 = '', h2 = '', , h4 = '', h5 = '', h6 = ''] = addresses(6);
+const [h1 = '', h2 = '', h3 = '', h4 = '', h5 = '', h6 = ''] = addresses(6);
 const { openSite, openConsole, drive, confirm, asked, eventually } = memoryTest();
 
 /** Opens a cluster with a console that reads the lock as the dashboard does, and keeps each alarm that it shows. */
@@ -82,6 +82,23 @@ it.each(Object.entries(changes))('shows no alarm during or after %s', async (_, 
   await pass(60_000);
   expect({ how, alarms: [...alarms] }).toEqual({ how: 'finished', alarms: [] });
   expect(screen().split('\n')[0]).toContain('✔ healthy');
+});
+
+it('shows a retired cluster as such, to a console that stayed open and to a new one', async () => {
+  const { site, alarms, pass, screen } = await openWall({ peers: 3 });
+  for (const target of [h2, h3, h1])
+    await drive(await begin(openConsole(), { kind: 'remove-peer', target, reason: '' }), { expects: ['*'] });
+  await pass(60_000);
+  const { session } = site.connect('bob', { interval: 2_000, hasLabels: true, readsAuditLogs: true });
+  await pass(30_000);
+  const opened = frame({ model: session.snapshot(), at: { screen: 'dashboard' } }, 100, 30)
+    .map(plain)
+    .join('\n');
+  for (const shown of [screen(), opened]) {
+    expect(shown.split('\n')[0]).toContain('retired');
+    expect(shown).not.toMatch(/✖|half removed|QUORUM|in PEERS again/);
+  }
+  expect([...alarms]).toEqual([]);
 });
 
 describe('on a patch day', () => {

@@ -75,7 +75,8 @@ export const walk = async (
     keys += 1;
     screen.type(key);
   };
-  const asked = /^(plan|your decision|\d+ warning|warning|failed|result unknown|lock lost|paused|done)/;
+  const asked =
+    /^(plan|your decision|your work|\d+ warning|warning|failed|result unknown|lock lost|paused|done)/;
   for (;;) {
     const text = await screen.until((now) => asked.test(boxOf(now).title), patience);
     const { title, says } = boxOf(text);
@@ -96,7 +97,7 @@ export const walk = async (
       press('s');
       await screen.until(/Skip this step/);
       press('y');
-    } else if (/^(plan|your decision)/.test(title)) {
+    } else if (/^(plan|your decision|your work)/.test(title)) {
       // A question that is longer than the screen is confirmed only after its end.
       while (/read to the end to decide/.test(screen.text())) {
         const before = screen.text();
@@ -104,7 +105,7 @@ export const walk = async (
         await screen.until((now) => now !== before);
       }
       press('y');
-      if (title.startsWith('your decision')) steps += 1;
+      if (title.startsWith('your ')) steps += 1;
       if (title.startsWith('your decision: ')) {
         const prompt = /Type (\S+) to confirm: _/;
         const [, word] = prompt.exec(await screen.until((now) => prompt.test(now) || isOver(now))) ?? [];

@@ -51,7 +51,7 @@ function offeredKey(text: string, areDead: boolean): string | null {
     return key ?? (areDead ? /┃ ([uD]) {2}\S/.exec(text)?.[1] : null) ?? (mayRemoveDead ? 'D' : null);
   }
   if (/^(?:1 )?warning/.test(title)) return / a accept/.test(said) ? 'a' : null;
-  if (/^(?:plan|your decision)/.test(title)) return 'y';
+  if (/^(?:plan|your decision|your work)/.test(title)) return 'y';
   if (/^(?:done|given up|finished)/.test(title)) return mayRemoveDead ? 'D' : '\r';
   return null;
 }

@@ -137,7 +137,7 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
     const open = async (interval: number, identity?: string): Promise<Screen> => {
       const file = config({ interval, ...(identity === undefined ? {} : { identity }) });
       screen = openScreen(['--config', file], { columns: 140, rows: 30 });
-      await screen.until(/quorum ok: 5 of 5/);
+      await screen.until(/5 of 5 linked/);
       return screen;
     };
     const asked = () => peers.map((peer) => peer.asked());
@@ -149,8 +149,8 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
       // Long enough that a busy machine draws the answer before the next look is due.
       const seen = await open(6000);
       for (const [trace, text] of [
-        [parted, /quorum ok: 4 of 5/],
-        [healthy, /quorum ok: 5 of 5/],
+        [parted, /4 of 5 linked/],
+        [healthy, /5 of 5 linked/],
         ['01-launched-idle', /not primed: 5 of 5 peers up/],
       ] as const) {
         for (const peer of peers) peer.serve(trace);

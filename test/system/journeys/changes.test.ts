@@ -40,7 +40,7 @@ describe.concurrent('a person at the keyboard', () => {
     await screen.until(/no cluster yet/);
     screen.type('B');
     await walk(screen);
-    await screen.until(/quorum ok: 5 of 5/);
+    await screen.until(/5 of 5 linked/);
     await expectPeers(demo, 1, 2, 3, 4, 5);
   });
 
@@ -48,7 +48,7 @@ describe.concurrent('a person at the keyboard', () => {
     const { demo, screen } = await begin(test, { scenario: 'healthy' }, 'remove', 'h3');
     // `d` on the grid is the key that the command line saves.
     expect((await walk(screen)).keys + 1).toBeLessThanOrEqual(10);
-    await screen.until(/quorum ok: 4 of 4/);
+    await screen.until(/4 of 4 linked/);
     await expectPeers(demo, 1, 2, 4, 5);
     expect(environmentFile(demo, '127.77.0.13') ?? '').not.toContain('127.77.0.1');
   });
@@ -61,7 +61,7 @@ describe.concurrent('a person at the keyboard', () => {
       await walk(screen, { warning: /refuses SSH|is stopped/ });
       screen.type(keys.esc);
     }
-    await screen.until(/quorum ok: 3 of 3/);
+    await screen.until(/3 of 3 linked/);
     await expectPeers(demo, 1, 2, 3);
   });
 
@@ -70,7 +70,7 @@ describe.concurrent('a person at the keyboard', () => {
     await screen.until(/D +remove dead[\s\S]*▸ \S+ +✖ down/);
     screen.type('D');
     await walk(screen, { warning: /refuses SSH/ });
-    await screen.until(/quorum ok: 4 of 4/);
+    await screen.until(/4 of 4 linked/);
     await expectPeers(demo, 1, 2, 3, 4);
     await demo.faults.run('boot h5');
     screen.type(keys.esc);
@@ -95,7 +95,7 @@ describe.concurrent('a person at the keyboard', () => {
       await typeOut(screen, '1');
       await screen.until(/1 warning/);
       const { steps } = await walk(screen, { warning: /refuses SSH/ });
-      await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
+      await screen.until(/^ REHEARSAL lab .*4 of 4 linked[\s\S]*Log +not kept/);
       screen.type('q');
       const summary = /No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --peer-name 5a:ad:\S+ --since/;
       expect(await screen.until(summary)).toMatch(
@@ -124,7 +124,7 @@ describe.concurrent('a person at the keyboard', () => {
     const { demo, screen } = await begin(test, { scenario: 'drift' });
     const pids = () => demo.testbed.world.weavers().map(({ pid }) => pid);
     const before = pids();
-    await screen.until(/quorum ok: 5 of 5/);
+    await screen.until(/5 of 5 linked/);
     screen.type('A');
     await screen.until(/CONFIG: 3 peers differ[\s\S]*h3: lacks h5/);
     screen.type('A');
@@ -137,7 +137,7 @@ describe.concurrent('a person at the keyboard', () => {
 
   it('pastes a password of their own, and is told that there is nothing to roll back yet', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'healthy', peers: 3 });
-    await screen.until(/quorum ok: 3 of 3/);
+    await screen.until(/3 of 3 linked/);
     screen.type('E');
     await walk(screen, { upTo: /Set a new password/ });
     screen.type('m');
@@ -170,7 +170,7 @@ describe.concurrent('a person at the keyboard', () => {
       screen.type('R');
       await walk(screen, { warning: /./ });
     }
-    await screen.until(/quorum ok: 5 of 5/);
+    await screen.until(/5 of 5 linked/);
     await expectPeers(demo, 1, 2, 3, 4, 5);
   });
 

@@ -56,7 +56,7 @@ describe('leaving', needs('Linux'), () => {
     ['SIGKILL', 137],
   ] as const)('the demo by %s restores the terminal, and leaves no process or folder', async (how, code) => {
     const { screen, folder } = openDemo('--peers', '2');
-    await screen.until(/quorum ok: 2 of 2/);
+    await screen.until(/2 of 2 linked/);
     expect(demoFolders(folder)).toHaveLength(1);
     expect(processesWith(`TMPDIR=${folder}`).length).toBeGreaterThanOrEqual(2);
     if (how === 'q') screen.type('q');
@@ -88,7 +88,7 @@ describe('leaving', needs('Linux'), () => {
 
   it('a change in the demo asks first, then says where the change stands', async () => {
     const { screen } = openDemo('--peers', '3', '--speed', '10');
-    await screen.until(/quorum ok: 3 of 3/);
+    await screen.until(/3 of 3 linked/);
     await stopForMaintenance(screen);
     screen.type(keys.ctrlC);
     await screen.until(/Leave with a change in progress\?[\s\S]*Anyone can resume it/);
@@ -102,7 +102,7 @@ describe('leaving', needs('Linux'), () => {
   it('a change by SIGTERM names the command that resumes it', async () => {
     const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
     onTestFinished(end);
-    await screen.until(/quorum ok: 3 of 3/);
+    await screen.until(/3 of 3 linked/);
     await stopForMaintenance(screen);
     screen.kill('SIGTERM');
     expect(await screen.ended).toBe(143);
@@ -117,6 +117,6 @@ describe('leaving', needs('Linux'), () => {
     );
     onTestFinished(() => next.kill());
     // The lock may still name the step before. Its result is then checked again, without a key.
-    await next.until(/Patch or reboot h1\?/);
+    await next.until(/Patch or reboot h1 now/);
   });
 });

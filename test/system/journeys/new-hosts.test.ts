@@ -14,7 +14,7 @@ it('adds two hosts that are typed into the list, with one question for all files
   const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
   test.onTestFinished(end);
   // The prompt checks the hosts only once all peers were read.
-  await screen.until(/quorum ok: 3 of 3(?:[\s\S]* same){3}/);
+  await screen.until(/3 of 3 linked(?:[\s\S]* same){3}/);
   screen.type('a');
   await screen.until(/all of these/);
   screen.type('h4 127.77.0.14');
@@ -40,7 +40,7 @@ it(
   async (test) => {
     const { demo, screen, end } = await openJourney({ scenario: 'healthy', peers: 3 });
     test.onTestFinished(end);
-    await screen.until(/quorum ok: 3 of 3(?:[\s\S]* same){3}[\s\S]*d remove h1/);
+    await screen.until(/3 of 3 linked(?:[\s\S]* same){3}[\s\S]*d remove h1/);
     screen.type(':');
     await screen.until(/ACTIONS/);
     while (!/▸.*replace a peer/.test(screen.text())) {
@@ -61,7 +61,7 @@ it(
     screen.type('\r');
     await screen.until(/Replace h1 .* with h4/);
     await walk(screen, { upTo: /^Disable and reset weave on h1/ });
-    await screen.until(/quorum ok: 4 of 4/);
+    await screen.until(/4 of 4 linked/);
     await walk(screen);
     expect(await statusAfter(demo)).toMatchObject(healthy(addresses(2, 3, 4)));
   },

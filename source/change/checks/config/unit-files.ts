@@ -80,7 +80,9 @@ function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
 /** How many lines a warning quotes of those that a unit has, and of those that it lacks. */
 const MAX_QUOTED = 4;
 
-const directivesOf = (text: string) => redactUnit(text).filter(({ sets }) => sets !== null);
+/** Returns the directives of a unit that have an effect. */
+const directivesOf = (text: string) =>
+  redactUnit(text).filter(({ sets, isProse }) => sets !== null && !isProse);
 const wholeUnit = (facts: HostFacts | null): string =>
   facts
     ? unitTexts(facts)

@@ -32,8 +32,12 @@ export const pinnedContainers = (context: CheckContext, id: HostAddress): readon
     fixed.length > 0 ? `${name} (${fixed.join(' ')})` : [],
   );
 
-/** Says when the containers of these hosts can start elsewhere. */
-export function describeWhenToMove(context: CheckContext, ids: readonly HostAddress[]): Message {
+/** Says when the containers of these hosts can start elsewhere. `noun` names them, if nothing before does. */
+export function describeWhenToMove(
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  noun?: string,
+): Message {
   if (context.view.peers.every(({ id }) => ids.includes(id)))
     return 'No other peer is left, so whatever must keep running needs another network first.';
   const free = ids.flatMap((id) => containersToMove(context, id)).filter(({ fixed }) => fixed.length === 0);
@@ -42,7 +46,7 @@ export function describeWhenToMove(context: CheckContext, ids: readonly HostAddr
     const doubt = free.some(({ mayBeFixed }) => mayBeFixed)
       ? ' A fixed address can move only after the reset.'
       : '';
-    return `Start ${free.length === 1 ? 'it' : 'them'} on another host first.${doubt}`;
+    return `Start ${noun ?? (free.length === 1 ? 'it' : 'them')} on another host first.${doubt}`;
   }
   const others = free.length > 0 ? ' Start the others on another host first.' : '';
   return msg`A fixed address can move only after the reset, so stop ${listUpTo(pinned, MAX_NAMED)} just before it, and start ${pinned.length === 1 ? 'that container' : 'these'} elsewhere afterwards.${others}`;
@@ -54,7 +58,7 @@ export function describeMove(context: CheckContext, id: HostAddress): readonly M
   if (containers.length === 0) return [];
   const volumes = containers.flatMap(({ name, volumes: all }) => all.map((volume) => `${volume} of ${name}`));
   return [
-    msg`Move the ${containers.length === 1 ? 'container' : 'containers'} now. ${describeWhenToMove(context, [id])}`,
+    describeWhenToMove(context, [id], containers.length === 1 ? 'the container' : 'the containers'),
     ...(volumes.length > 0
       ? [msg`These volumes stay on ${hostRef(id)}, so copy what you need: ${listUpTo(volumes, MAX_NAMED)}.`]
       : []),

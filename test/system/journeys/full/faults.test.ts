@@ -5,7 +5,7 @@ import { openScreen } from '../../../support/program/pty.ts';
 it('the grid follows what is broken and repaired by the menu of the demo', async () => {
   const screen = openScreen(['demo', '--speed', '20', '--interval', '0.5'], { columns: 140, rows: 50 });
   const healthy = (text: string) =>
-    /quorum ok: 5 of 5/.test(text) && text.match(/✔ ready .* 4 of 4 /g)?.length === 5;
+    /5 of 5 linked/.test(text) && text.match(/✔ ready .* 4 of 4 /g)?.length === 5;
   try {
     await screen.until(healthy);
     for (const [item, shown] of [

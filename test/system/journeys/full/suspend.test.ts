@@ -19,7 +19,7 @@ describe('Ctrl-Z in a shell', needs('bash'), () => {
     const screen = openShell({ columns: 100, rows: 24 });
     try {
       screen.type(`${programLine()} --config '${demo.configFile}'\r`);
-      await screen.until(/quorum ok: 3 of 3[\s\S]*q quit/);
+      await screen.until(/3 of 3 linked[\s\S]*q quit/);
       screen.type('\u001a');
       await screen.until(/Stopped/);
       // The shell in front gets the signal for this, not the stopped program.
