@@ -26,15 +26,16 @@ export const describeElection = (view: ClusterView, election: Election): readonl
     return [
       styled('critical', `There are ${countSides(view)} clusters, which can't merge. Don't run weave prime.`),
     ];
-  const udpWarnings = withoutUdp
-    .filter((id) => !isNewlyPending(view.memory.pending, peer, id))
-    .map((id) =>
-      styled(
-        'warning',
-        `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: ` +
-          `prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
-      ),
+  const udpWarnings = withoutUdp.map((id) => {
+    const ends = `${displayName(view, peer)} and ${displayName(view, id)}`;
+    if (isNewlyPending(view.memory.pending, peer, id))
+      return styled('info', `The link between ${ends} waits for UDP`);
+    const remedy = `Open ${udpPorts(findWeavePort(view, id))}.`;
+    return styled(
+      'warning',
+      `UDP is blocked between ${ends}: prime works, container traffic doesn't. ${remedy}`,
     );
+  });
   const isAllocated = allocated.agree.length > 0;
   if (isAllocated) return [describeAllocation(view, election), ...udpWarnings];
   if (stopped) return [summary(view, election)];

@@ -11,8 +11,9 @@ import {
 } from '../../cluster/describe/peer-status.ts';
 import { describeLogin } from '../../cluster/describe/routes.ts';
 import { certaintyOf } from '../../cluster/identity/evidence.ts';
+import { isInMaintenance } from '../../cluster/maintenance.ts';
 import { collectFindings } from '../../findings/index.ts';
-import { type ConnectionProblem, textWithCountdown } from '../../host/connection-problem.ts';
+import { type ConnectionProblem, isRefusedLogin, textWithCountdown } from '../../host/connection-problem.ts';
 import type { ContainerFacts } from '../../host/facts/docker.ts';
 import type { Known } from '../../host/facts/known.ts';
 import type { HostFacts, UnitFacts } from '../../host/host-facts.ts';
@@ -68,6 +69,17 @@ function describeSeenBy(view: ClusterView, { seenBy }: PeerView): string {
   return formatHosts(view, seenBy) || 'no other peer';
 }
 
+/** Says why a peer gives no report. In a maintenance that is no error, unless the host refuses the login. */
+function silenceField(view: ClusterView, peer: PeerView, why: ConnectionProblem): Field {
+  if (!isInMaintenance(view, peer.id) || isRefusedLogin(why))
+    return ['error', describeSilence(view, peer, why), 'critical'];
+  return [
+    'state',
+    `in maintenance, and ${why.layer === 'ssh' ? 'the host' : 'weave'} doesn't answer`,
+    'info',
+  ];
+}
+
 /** Returns the fields of a peer's weave report, preceded by the reason if there is no current report. */
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   const { host, links, version, seenBy } = peer;
@@ -77,8 +89,7 @@ export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   if (isLoginPending && seenBy.length === 0) return [['login', poll.why.text]];
 
   const problems: Field[] = [];
-  if (poll?.kind === 'silent')
-    problems.push(['error', describeSilence(model.view, peer, poll.why), 'critical']);
+  if (poll?.kind === 'silent') problems.push(silenceField(model.view, peer, poll.why));
   if (poll?.kind === 'garbled') problems.push(['bad reply', poll.why, 'critical']);
   if (poll?.kind !== 'report' && lastReport !== null)
     problems.push(['', `last report ${formatTimeAgo(model.now - lastReport.at)}`, 'warning']);

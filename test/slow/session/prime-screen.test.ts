@@ -57,10 +57,10 @@ it.each<[cause: string, before: World, after: World, text: string]>([
   ['SSH breaks', waiting(), waiting([0, 1], noSsh), 'e doesn.t answer SSH'],
   ['the cluster is partitioned', waiting(), waiting([0, 1], cutOff), 'The cluster is partitioned: '],
   [
-    'UDP is blocked',
+    'a link waits for UDP',
     waiting(),
     waiting([0, 1], stopped, { connections: [live(1, 'pending'), itself] }),
-    'UDP is blocked between a and b',
+    'The link between a and b waits for UDP',
   ],
 ])('the prime screen shows within a second that %s, and the end', async (_, before, after, text) => {
   for (const phase of [0, 130, 290, 530]) {

@@ -47,7 +47,8 @@ async function openWall(options: Parameters<typeof openSite>[0] = {}) {
     const states = JSON.stringify([maintenance, peers.map(({ state, links }) => [state, links])]);
     if (states === shown || before.length > 0) return;
     shown = states;
-    for (const line of screen().split('\n')) if (line.includes('✖')) alarms.add(line.replaceAll(/ +/g, ' '));
+    for (const line of screen().split('\n'))
+      if (/✖|Check (that|the)/.test(line)) alarms.add(line.replaceAll(/ +/g, ' '));
   });
   const status = async () => {
     const read = await service.lock();
