@@ -21,7 +21,7 @@ const placed = (line: string): Given => ({
   } as unknown as ProbeFields),
 });
 
-const FIRST = 'Start it on another host first.';
+const FIRST = 'Start the container on another host first.';
 const AFTER =
   'A fixed address can move only after the reset, so stop etcd3 (10.47.200.3/12) just before it, and start that container elsewhere afterwards.';
 
@@ -47,14 +47,14 @@ it.each<[string, Given, string]>([
     describeMove(world({ hosts: { h3 } }), host('h3'))
       .map(textOf)
       .join(' '),
-  ).toBe(`Move the container now. ${advice}`);
+  ).toBe(advice);
 });
 
 it('the question before the reset of the last peer sends no container to another host', () => {
   const context = world({ hosts: { h3: placed('10.47.200.3 |') } });
   const peers = context.view.peers.filter(({ id }) => id === host('h3'));
   expect(describeMove({ ...context, view: { ...context.view, peers } }, host('h3')).map(textOf)).toEqual([
-    'Move the container now. No other peer is left, so whatever must keep running needs another network first.',
+    'No other peer is left, so whatever must keep running needs another network first.',
   ]);
 });
 

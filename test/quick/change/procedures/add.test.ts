@@ -499,6 +499,7 @@ describe('as a real cluster did', () => {
 it.each([
   ['Restart=always', 'h6 keeps its unit, which differs from that of the others. It has “Restart=always”.'],
   ['# A comment.', undefined],
+  ['Description=Our overlay', undefined],
 ])('says how the unit of the new host differs if it has the line %s', (line, expected) => {
   const lines = (unitFileOf().content?.reveal() ?? '').trimEnd().split('\n').toSpliced(-2, 0, line);
   const given = spare({
