@@ -84,20 +84,23 @@ function adviceWhileRunning(record: LockRecord, finding: Finding, { see }: LockA
 const advisesChange = ({ suggestedChange, remedy }: Finding): boolean =>
   suggestedChange !== undefined || hasPart(remedy, 'command') || hasPart(remedy, 'change');
 
-/** Returns a finding for somebody who only looks: without the repairs that need a change or root. */
-export function withoutRepairs(finding: Finding): Finding {
-  const isPasted = (part: ReturnType<typeof partsOf>[number]) =>
-    typeof part !== 'string' && part.kind === 'shell' && !part.isInSentence;
-  if (!advisesChange(finding) && !partsOf(finding.remedy).some(isPasted)) return finding;
-  const remedy = finding.severity === 'info' ? '' : 'Tell somebody who may change the cluster.';
-  return { ...finding, remedy, fix: undefined, blockReason: undefined };
-}
-
 /** Without the record, nobody knows which hosts a change is about. So it may have caused whatever a change would repair. */
 function adviceGivenNotice(notice: ChangeNotice | undefined, finding: Finding): Message {
   if (notice === undefined || !advisesChange(finding)) return finding.remedy;
   const wait = `${upperFirst(describeUnnamedHolder({ notice }))}. That may cause this, so repair nothing before it has ended.`;
   return finding.firstAid ? msg`${finding.firstAid} ${wait}` : wait;
+}
+
+/** Returns the advice for somebody who only looks. It has no repair that needs a change, or commands to paste. */
+export function adviceForViewer(lock: LockView | null, finding: Finding): Message {
+  const { remedy, severity } = finding;
+  const hasPastedCommand = partsOf(remedy).some(
+    (part) => typeof part !== 'string' && part.kind === 'shell' && !part.isInSentence,
+  );
+  if (!advisesChange(finding) && !hasPastedCommand) return remedy;
+  const notice = noticeOf(lock);
+  if (notice) return `${upperFirst(describeUnnamedHolder({ notice }))}. That may cause this.`;
+  return severity === 'info' ? '' : 'Tell somebody who may change the cluster.';
 }
 
 /**

@@ -133,6 +133,10 @@ export const createOverview = (
       else {
         const cluster = followCluster(name, source, emit);
         clusters.set(name, cluster);
+        source.session.askLockFirst(async () => {
+          const mayRead = listenerCount > 0 && mayReadLock(source.session.snapshot());
+          if (mayRead) await source.readLock().catch(unreadLock);
+        });
         source.session.subscribe(() => {
           if (listenerCount > 0) cluster.readLockIfDue();
           emit();

@@ -21,18 +21,18 @@ const silentCount = ({ peers }: ClusterView) => peers.filter(({ state }) => stat
 
 /** Decides whether a view may be shown. `onOpen` is called when one that was held back may. */
 export function createAlarmGate(clock: Clock, onOpen: () => void) {
-  let readLock: (() => Promise<unknown>) | null = null;
+  // The overview's reader serves again once the console of its cluster has closed.
+  const readers = new Set<() => Promise<unknown>>();
   let wait: { readonly since: Millis; isRead: boolean } | null = null;
 
   return {
     use: (reader: () => Promise<unknown>) => {
-      readLock = reader;
-      return () => {
-        if (readLock === reader) readLock = null;
-      };
+      readers.add(reader);
+      return () => void readers.delete(reader);
     },
     holdsBack: (shown: ClusterView, next: ClusterView): boolean => {
-      if (readLock === null) return false;
+      const readLock = [...readers].at(-1);
+      if (readLock === undefined) return false;
       if (wait === null) {
         const known = new Set(alarmsOf(shown));
         if (alarmsOf(next).every((alarm) => known.has(alarm))) return false;

@@ -10,7 +10,7 @@ import { listGaps } from '../../cluster/gaps.ts';
 import { type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
-import { adviceGivenLock, withoutRepairs } from '../../session/change/lock-advice.ts';
+import { adviceForViewer, adviceGivenLock } from '../../session/change/lock-advice.ts';
 import type { Drawing } from '../drawing.ts';
 import { findFixKey, findReplaceKey } from '../keys/index.ts';
 import { whyChangeCannotStart } from '../keys/refusals.ts';
@@ -58,15 +58,16 @@ function titleLines(context: ScreenContext, finding: Finding, columns: number): 
 }
 
 /** Draws what to do about a finding, and what blocks that now. */
-function remedyLines(context: ScreenContext, given: Finding, columns: number): readonly Line[] {
+function remedyLines(context: ScreenContext, finding: Finding, columns: number): readonly Line[] {
   const { view, inventory } = context.model;
   // Whoever opens a snapshot advises those who have the cluster.
   const isOnlyLooking = !inventory.copy && (!context.can.change || mayOnlyLook(view));
-  const finding = isOnlyLooking ? withoutRepairs(given) : given;
   // While the cluster is locked, the advice names the keys that show the lock (`l`) and resume its change (`u`).
   const resume = context.can.change ? 'u' : consoleCommand('resume');
-  const remedy =
-    finding === given ? adviceGivenLock(context.lock.view, finding, { see: 'l', resume }) : finding.remedy;
+  const lock = context.lock.view;
+  const remedy = isOnlyLooking
+    ? adviceForViewer(lock, finding)
+    : adviceGivenLock(lock, finding, { see: 'l', resume });
   const lines = renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, commands, isCommand }) =>
     isCommand ? wrapCommand(text, columns).map((part) => line(part)) : paragraph({ text, commands }, columns),
   );
