@@ -12,6 +12,7 @@ import {
   reportUnsupportedPlatforms,
 } from './config/launch-setup.ts';
 import { reportOpenPasswords } from './config/open-password.ts';
+import { reportPasswordOutside } from './config/password-outside.ts';
 import { reportPendingRange, reportPendingSettings } from './config/pending-settings.ts';
 import { reportStartObstacles } from './config/start-failures.ts';
 import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
@@ -238,6 +239,8 @@ export const findingTable = {
   'password-mismatch': { isAboutSettings: true, suppressedBy: ['no-cluster'] },
   // Note: accounts other than root can read the password. Remedy: Run the command in the finding.
   'password-readable': {},
+  // Note: a removed host may still know the password. Remedy: [Change it](changes/remove.md#the-password).
+  'password-outside': {},
   // Two peers that both answer have no link, and the cause is not known yet. Remedy: Wait a few seconds, then check the
   // firewall.
   'link-missing': { isSymptom: true },
@@ -297,7 +300,7 @@ export const findingTable = {
   // Docker's disk or `/run` is full, read-only or has failed, or Docker's own firewall rules are gone. Remedy:
   // Make room, repair the disk, or restart Docker.
   'no-new-containers': { denies: 'docker' },
-  // systemd skips a variable in the environment file, or reads a comment as part of its value. Remedy: [Correct the
+  // systemd skips a variable in the environment file or the unit, or reads a comment as part of its value. Remedy: [Correct the
   // file](starting.md#how-systemd-reads-the-files).
   'file-misread': {},
   // A name in PEERS is in neither `/etc/hosts` nor DNS. Remedy: [Sync](changes/sync.md) from a host with a correct list.
@@ -393,4 +396,5 @@ export const latentFinders: readonly Finder[] = [
   reportUnconfiguredPeers,
   reportJoinsAtBoot,
   reportOpenPasswords,
+  reportPasswordOutside,
 ];

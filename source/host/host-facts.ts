@@ -4,7 +4,7 @@ import type { BridgeFacts, PathDetails } from './bridge-facts.ts';
 import type { Account } from './facts/account.ts';
 import { type Known, knownValue } from './facts/known.ts';
 import type { DeclaredFacts } from './facts/table.ts';
-import type { Directive } from './files/unit-directives.ts';
+import type { Directive, FileLocation } from './files/unit-directives.ts';
 
 // The types of what the probe reports about a host. It reads more for a change than for monitoring.
 
@@ -36,10 +36,11 @@ export const hasLastRunFailed = (unit: UnitFacts | null | undefined): boolean =>
 
 /**
  * A flaw that makes systemd read a variable of an environment file differently than its author meant. With `not-utf-8`
- * systemd drops the whole file, so `variable` is empty.
+ * systemd drops the whole file, so `variable` is empty. `skipped` is any other line that names a variable of weave, and
+ * doesn't set it.
  */
 export type FileFlaw = {
-  readonly kind: 'byte-order-mark' | 'continued-comment' | 'trailing-comment' | 'not-utf-8';
+  readonly kind: 'byte-order-mark' | 'continued-comment' | 'trailing-comment' | 'not-utf-8' | 'skipped';
   readonly line: number;
   readonly variable: string;
 };
@@ -124,6 +125,8 @@ export type Setup = {
   readonly directives: readonly Directive[] | null;
   /** Salted digests of the values that were removed from the directives, by variable or option. */
   readonly hidden: Readonly<Record<string, string>>;
+  /** The lines of the unit and its drop-ins that name a variable of weave, and that systemd doesn't take. */
+  readonly skippedLines?: readonly (FileLocation & { readonly variable: string })[];
   /** The paths of `EnvironmentFile=`, as systemd has loaded them. They may have wildcards. */
   readonly patterns: readonly { readonly path: string; readonly optional: boolean }[];
   /** The paths of the drop-ins that systemd has loaded. */
@@ -146,6 +149,8 @@ export type Setup = {
   readonly openBackups?: readonly string[];
 
   // The fields below are read only for a change.
+  /** The other units that read one of the environment files. */
+  readonly otherReaders?: readonly { readonly unit: string; readonly path: string }[];
   /** The backups and drafts that changes have left beside the unit and its files. */
   readonly backups?: readonly string[];
   /** The path of the unit with symbolic links resolved. */
@@ -198,6 +203,8 @@ type SetupFacts = {
   readonly unitFile: UnitFile;
   /** Where the unit and its files are stored, by their paths with symbolic links resolved. Read only for a change. */
   readonly origins?: ReadonlyMap<string, FileOrigin>;
+  /** The single addresses to which a route refuses to send. */
+  readonly nullRoutes?: readonly string[];
 };
 
 /** What the probe adds to explain the facts, and its answers about single addresses. Their absence proves nothing. */

@@ -20,6 +20,10 @@ export type LoggedChange = {
   readonly ending: (typeof loggedEndings)[number];
   readonly joining: readonly LoggedHost[];
   readonly leaving: readonly LoggedHost[];
+  /** Set if its kind gives all peers a new password. */
+  readonly setsPassword?: true;
+  /** How the password before it compares with the one in use, if this host has a backup that tells. */
+  readonly password?: 'same' | 'other';
 };
 
 /** What a change does to its target, by its stored kind. A test holds this against the procedures. */
@@ -31,6 +35,9 @@ export const targetEffects: ReadonlyMap<string, 'adds' | 'removes'> = new Map([
   ['replace-peer', 'removes'],
   ['replace-dead-peer', 'removes'],
 ]);
+
+/** The stored kinds of `password` and `create`. */
+export const passwordKinds: readonly string[] = ['password', 'bootstrap'];
 
 /** The stored outcomes of a change that has come to its last step. */
 export const finishedOutcomes = ['finished', 'incomplete', 'traffic', 'undone', 'containers', 'untested'];
@@ -58,6 +65,7 @@ export function readLoggedChange(line: string): LoggedChange | null {
   return {
     id,
     ending: readEnding(outcome),
+    ...(passwordKinds.includes(migrateKind(kind)) && { setsPassword: true }),
     joining: hosts.slice(leavingCount),
     leaving: hosts.slice(0, leavingCount).map((host) => ({ ...host, peerName: readList(name)[0] })),
   };

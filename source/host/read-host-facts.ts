@@ -2,6 +2,7 @@ import { clean } from '../base/text/clean.ts';
 import { readAccount } from './facts/account.ts';
 import { readFact } from './facts/fact.ts';
 import { type Known, knownFact, unknownFact } from './facts/known.ts';
+import { readNullRoutes } from './facts/network.ts';
 import { factTable, readDeclaredFacts } from './facts/table.ts';
 import type { HostFacts, UnitFacts, UnitFile } from './host-facts.ts';
 import {
@@ -74,6 +75,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     ...readDeclaredFacts(fields),
     ...readDetails(fields),
     ...readOrigins(fields),
+    ...readNullRoutes(fields),
     unit: readUnit(fields),
     unitFile: readUnitFile(fields),
     file: {

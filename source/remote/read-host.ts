@@ -14,6 +14,7 @@ import {
   PEER_WORD,
   PLAIN_VALUE,
   PROGRAM_WORD,
+  READ_BY_WEAVE,
   SECRET_NAME,
   SHOWN_OPTION,
   SHOWN_VARIABLE,
@@ -80,6 +81,7 @@ const AWK_PATTERNS = {
   is_peer: PEER_WORD,
   is_plain: PLAIN_VALUE,
   is_program: PROGRAM_WORD,
+  is_read_by_weave: READ_BY_WEAVE,
   is_shown_option: SHOWN_OPTION,
   is_shown_variable: SHOWN_VARIABLE,
   is_unit_name: UNIT_NAME,
@@ -110,7 +112,15 @@ const probeInput = (script: string, variables: Readonly<Record<string, string>>)
 };
 
 /** The extras whose code only `scripts/probe-extended.sh` has. */
-const EXTENDED: readonly Extra[] = ['upgrade', 'packages', 'applications', 'sockets', 'ready', 'placement'];
+const EXTENDED: readonly Extra[] = [
+  'upgrade',
+  'packages',
+  'applications',
+  'sockets',
+  'ready',
+  'placement',
+  'copies',
+];
 
 /** Docker's format for what ties a container to its host. Of its environment, only `WEAVE_CIDR` leaves the host. */
 export const PLACEMENT_FORMAT =

@@ -79,6 +79,7 @@ import changesAwk from './scripts/probe/changes.awk' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
 import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
 import containersAwk from './scripts/probe/containers.awk' with { type: 'text' };
+import probeCopies from './scripts/probe/copies.sh' with { type: 'text' };
 import probeDocker from './scripts/probe/docker.sh' with { type: 'text' };
 import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: 'text' };
 import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
@@ -211,6 +212,7 @@ const includes = {
   'probe/applications.sh': probeApplications,
   'probe/hex.awk': probeHexAwk,
   'probe/sockets.awk': probeSocketsAwk,
+  'probe/copies.sh': probeCopies,
   'probe/placement.sh': probePlacement,
   'probe/sockets.sh': probeSockets,
   'probe/hooks.sh': probeHooks,

@@ -97,7 +97,9 @@ export const setupFields = (argumentVariables: readonly string[]): Disguises => 
     text === 'weave.service' ? text : `${alias(text.replace(/\W/g, ''))}.service`,
   // The text is `KIND /PATH`.
   file: (text, { alias }) => text.replace(/\/.*/, alias),
+  // The text is `LINE VARIABLE /PATH`.
+  'unit-skipped': (text, { alias }) => text.replace(/\/.*/, alias),
   ...allOf('root-folder script-path docker-path other-unit other-starter has container-launch', drop),
-  ...allOf('file-path file-mode file-writable file-digest file-content file-origin backup', drop),
+  ...allOf('file-path file-mode file-writable file-digest file-content file-origin file-reader backup', drop),
   ...allOf('unit-path unit-target unit-mode unit-reload unit-file-digest unit-content', drop),
 });

@@ -47,6 +47,13 @@ const NAME_WORD = anyOf(`
  */
 export const COMMON_NAME = `^-*((${NAME_WORD})[-_ ])*(${NAME_WORD})[0-9]?$`;
 
+const VARIABLE_OF_WEAVE = anyOf(`
+  WEAVE[A-Za-z0-9_]* PEERS AWSVPC CHECKPOINT_DISABLE COVERAGE IPTABLES_BACKEND PROXY_HOST DOCKERHUB_USER
+  DOCKER_(API_VERSION|BRIDGE|CERT_PATH|CLIENT_ARGS|CLIENT_HOST|CONTEXT|HOST|TLS_VERIFY)`);
+
+/** Matches the variables that the weave script reads, or the Docker client that it calls. */
+export const READ_BY_WEAVE = `^(${VARIABLE_OF_WEAVE})$`;
+
 /** The prefix that a host sends, followed by a salted checksum, in place of a name that is not known to be harmless. */
 export const NAME_ALIAS = 'HIDDEN_NAME_';
 

@@ -94,6 +94,7 @@ export type ChangeAction =
   | 'stop-waiting'
   | 'give-up'
   | 'remove-dead'
+  | 'password'
   | 'move'
   | 'pause'
   | 'ticket'

@@ -11,6 +11,7 @@ import { canGiveUp, needsNoResume } from '../engine/stop-rules.ts';
 import { debtorsOf } from '../history/debts.ts';
 import { summarizeProgress } from '../history/handover.ts';
 import { describeNextSteps, hostsToRemove, movesDuring, wayBackOf } from '../history/next-steps.ts';
+import { needsNewPassword } from '../steps/password-outside.ts';
 import { titleOfChange } from '../tasks/titles.ts';
 import { type FindObstacles, obstacleLines, silenceOf } from './obstacles.ts';
 import { type DraftPanel, line, type PanelAction, panelAction } from './panel.ts';
@@ -138,6 +139,9 @@ export function nextActions(run: Run): readonly PanelAction[] {
     const label = msg`remove dead ${hostRef(dead)}`;
     actions.push(panelAction('remove-dead', msg`${label}: only if it is gone for good`, label));
   }
+  // The last peer leaves no cluster that could get one.
+  if (!run.isGivenUp && needsNewPassword(run.saved) && run.procedure.hosts.length > 1)
+    actions.push(panelAction('password', 'plan a new password', 'new password'));
   if (wayBack) actions.push(panelAction('back', msg`go back: remove ${hostRef(wayBack.target)}`, 'go back'));
   return actions;
 }

@@ -4,6 +4,7 @@ import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
 import { sameRing, warnOfUnlistedOwners } from '../checks/addresses/addresses.ts';
 import { type CheckContext, check, combineChecks, onlyInPlan, predictable } from '../checks/check.ts';
 import { canWriteCopiedFile, exposesSecret, fileWritten } from '../checks/config/copied-files.ts';
+import { secretStaysWithWeave } from '../checks/config/secret-files.ts';
 import {
   peersComeFromFile,
   setupUnderstood,
@@ -89,6 +90,7 @@ const listFileStep = (adopted: AdoptedHost): Step => {
     preconditions: [
       ...canRunAsRoot(host.address),
       canWriteCopiedFile(null, host.address, host.environmentFile),
+      ...secretStaysWithWeave(host.address, host.environmentFile, written),
     ],
     action,
     postconditions: [fileWritten(host.address, host.environmentFile, written)],

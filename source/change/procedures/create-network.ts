@@ -6,9 +6,15 @@ import { knownValue } from '../../host/facts/known.ts';
 import { withLaunchOption, withVariable } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
-import { assignPassword, factsAfterEdit, nextPassword } from '../../host/startup/settings-edit.ts';
+import { passwordFile } from '../../host/startup/secret-files.ts';
+import {
+  assignPassword,
+  assignVariables,
+  factsAfterEdit,
+  nextPassword,
+} from '../../host/startup/settings-edit.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, mandatoryCheck, withReads } from '../checks/check.ts';
 import { hostWithMostSettings } from '../checks/config/new-cluster-files.ts';
@@ -25,7 +31,9 @@ import {
 import { mergeIssues } from '../checks/merge-results.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import { defineState, type SavedState, textField } from '../saved-state.ts';
+import { editSettingsSteps } from '../steps/edit-settings.ts';
 import type { NetworkChoice } from './params/create.ts';
+import type { NewPassword } from './params/password.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 
 // The part of `create` that applies the IP range and the password. All hosts get a copy of one host's environment
@@ -119,19 +127,18 @@ function describeNetwork(
     msg`Encryption: ${describeEncryption(choice, facts)}. To change it later, all peers must restart together.`,
   ];
   if (!choice.password) return lines;
-  const place = facts ? pathRef(id, facts.file.path) : 'the environment file';
+  const place = facts ? pathRef(id, passwordFile(facts).path) : 'the environment file';
   const firewall = usesSleeve
     ? 'It needs no further port.'
     : 'Firewalls must let ESP (IP protocol 50) pass between the hosts, or their links fall back to the slower sleeve.';
-  return [...lines, msg`The password is only in ${place} on each host. ${firewall}`];
+  return [...lines, msg`The password is in ${place} on each host. ${firewall}`];
 }
 
 /** Returns what the record of the change says of the choices. */
 function noteForRecord({ range, password }: NetworkChoice): readonly string[] {
   const sentences: string[] = [];
   if (range) sentences.push(`The IP range is ${range}.`);
-  if (password)
-    sentences.push('Traffic is encrypted. The password is only in the environment file of each peer.');
+  if (password) sentences.push('Traffic is encrypted. The password is in the environment file of each peer.');
   return sentences;
 }
 
@@ -167,9 +174,40 @@ function withChoices(text: string, { range, password }: NetworkChoice, facts: So
   const withRange =
     range && !isRangeSetElsewhere ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
   if (withRange === null) return null;
-  if (!password || listValue(withRange, 'WEAVE_PASSWORD') !== '') return withRange;
-  const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
+  if (!password || hasPasswordFile(facts) || listValue(withRange, 'WEAVE_PASSWORD') !== '') return withRange;
+  const secret = secretToWrite(password, facts);
   return secret ? withVariable(withRange, 'WEAVE_PASSWORD', secret) : null;
+}
+
+const secretToWrite = ({ secret, substitute }: NewPassword, facts: SourceFacts) =>
+  secret?.reveal() ?? (nextPassword(facts) || substitute?.reveal());
+
+/** Whether the password belongs into another file than PEERS. */
+const hasPasswordFile = (facts: SourceFacts): boolean => facts !== null && passwordFile(facts) !== facts.file;
+
+/** Returns the steps that write the password on a host whose PEERS is in a file that others read, too. */
+function passwordFileSteps(
+  run: string,
+  host: HostConfig,
+  ids: readonly HostAddress[],
+  choice: NetworkChoice,
+) {
+  const secretIn = (context: CheckContext) => {
+    const { password } = choiceInEffect(context, ids, choice);
+    const facts = sourceFacts(context, ids);
+    return password && hasPasswordFile(facts) ? secretToWrite(password, facts) : undefined;
+  };
+  const [_ofPeers, ...ofOtherFiles] = editSettingsSteps(run, host, {
+    name: 'password',
+    title: msg`Write the password on ${hostRef(host.address)}`,
+    group: { id: 'password', title: (hosts) => `Write the password on ${hosts} hosts` },
+    edit: (context) => {
+      const secret = secretIn(context);
+      return secret ? assignPassword(new Secret(secret)) : assignVariables(new Map());
+    },
+    isPrivate: (text, context) => listValue(text, 'WEAVE_PASSWORD') === secretIn(context),
+  });
+  return choice.password ? ofOtherFiles : [];
 }
 
 /**
@@ -199,6 +237,7 @@ export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice)
       : {},
   edit: (text: string, context: CheckContext) =>
     withChoices(text, choiceInEffect(context, ids, choice), sourceFacts(context, ids)),
+  passwordSteps: (run: string, host: HostConfig) => passwordFileSteps(run, host, ids, choice),
   results: (saved: SavedState) => choicesInUse(ids, savedChoice(saved, choice)),
 });
 

@@ -195,6 +195,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
           }),
         ),
+        ...members.flatMap((host) => network.passwordSteps(run, host)),
         ...members.map((host) =>
           installUnitStep(run, host, {
             group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },

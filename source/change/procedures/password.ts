@@ -117,7 +117,7 @@ function describeNewPassword({ isChosen }: NewPassword, all: readonly string[]):
       args: { askPassword: true },
     }),
     afterwards:
-      'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
+      'The password is in the environment file of each peer. The backups beside it have the old one, if there was one.',
     undo: msg`${askPassword}, and type the old one from a backup of the environment file. If there was none: ${turnOff}.`,
   };
 }

@@ -1,9 +1,7 @@
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
-import { isReset } from '../../host/peer-state.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
 import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
@@ -15,7 +13,7 @@ import { removalState } from '../saved-state.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { askedWithLists, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
+import { beforeRetiring } from '../steps/retire.ts';
 import {
   addTombstoneStep,
   allPeersKnown,
@@ -44,9 +42,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     initialState: dead.initialState,
     choice: peerNameChoice(id),
     afterwards: (saved) =>
-      removalState.read(saved).resetHost
-        ? undefined
-        : msg`${dead.reminder} To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
+      dead.afterwards(
+        saved,
+        msg` To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
+      ),
     steps: (saved) => [
       beforeRetiring(
         plan,
@@ -59,13 +58,11 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
             ...savePeerListWithout(context, ids, id),
           }),
         }),
-        (context) => isReset(lookUpHost(context, id)),
       ),
       ...dead.steps(saved),
       ...unlistSteps(plan, saved),
       ...askedWithLists(forgetSteps(plan, saved)),
-      dead.disableAgain,
-      ...(removalState.read(saved).resetHost ? retireFilesSteps(plan, saved) : []),
+      ...dead.cleanUp(saved),
       finalCheck({
         why: removalState.read(saved).resetHost
           ? 'Changes nothing.'

@@ -1,4 +1,4 @@
-import { hostRef, msg } from '../../base/text/message.ts';
+import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
@@ -14,6 +14,7 @@ import { type Checklist, defineProcedure, type TargetedInput } from '../procedur
 import { describeAftermath } from '../steps/aftermath.ts';
 import { finalCheck, preCheck } from '../steps/builders.ts';
 import { leaveCluster } from '../steps/leave.ts';
+import { describePasswordOutside } from '../steps/password-outside.ts';
 import { askedWithLists, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { beforeRetiring, retireFilesSteps } from '../steps/retire.ts';
 import { hostAddresses } from '../steps/step.ts';
@@ -25,7 +26,13 @@ function lastPeerChecklist(plan: TargetedInput): Checklist {
   return {
     title: msg`Remove ${hostRef(id)}, the last peer`,
     about: ['This ends the cluster.'],
-    afterwards: () => 'The cluster is retired. Take it out of your config and your monitoring.',
+    afterwards: (saved) =>
+      joinMessages(
+        [
+          'The cluster is retired. Take it out of your config and your monitoring.',
+          describePasswordOutside(saved, id, "Don't use it again.") ?? [],
+        ].flat(),
+      ),
     steps: (saved) => [
       beforeRetiring(
         plan,
@@ -53,7 +60,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const leave = leaveCluster(plan.target, others);
   return {
     title: msg`Remove ${hostRef(id)}`,
-    afterwards: describeAftermath,
+    afterwards: (saved) => describeAftermath(saved, id),
     steps: (saved) => [
       beforeRetiring(
         plan,

@@ -11,8 +11,9 @@ import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { joinCluster } from '../steps/join.ts';
 import type { AddressChoice } from '../steps/peer-entries.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
+import { beforeRetiring } from '../steps/retire.ts';
 import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
-import { hostAddresses } from '../steps/step.ts';
+import { hostAddresses, type Step } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { peerNameChoice, replaceParams } from './params/peer-name.ts';
 
@@ -39,6 +40,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     addressChoice: plan.params,
   });
   const dead = reclaimDeadPeer(plan, isReinstalled);
+  const withRetirement = (first: Step) => (isReinstalled ? first : beforeRetiring(plan, first));
   return {
     title: isReinstalled
       ? msg`Replace ${hostRef(deadHost)} with its new installation`
@@ -47,23 +49,25 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     initialState: dead.initialState,
     choice: peerNameChoice(deadHost),
     hosts: [...others, ...unlessReinstalled([target]), ...join.hosts],
-    afterwards: isReinstalled ? undefined : dead.reminder,
+    afterwards: isReinstalled ? undefined : (saved) => dead.afterwards(saved),
     steps: (saved) => [
-      preCheck({
-        why: msg`Nobody may see the old peer any more, and ${hostRef(newHost)} must be clean and reachable.`,
-        preconditions: [
-          ...dead.preconditions,
-          majorityAnswers(remainingPeers),
-          ...join.hostChecks,
-          // With its data it would be the old peer, and use the addresses that rmpeer gives to another.
-          ...(isReinstalled ? [mandatory(hasNoOldWeaveData(deadHost))] : []),
-        ],
-        expects: join.expects,
-        saveState: (context) => ({
-          ...dead.saveState(context),
-          ...join.saveState(context),
+      withRetirement(
+        preCheck({
+          why: msg`Nobody may see the old peer any more, and ${hostRef(newHost)} must be clean and reachable.`,
+          preconditions: [
+            ...dead.preconditions,
+            majorityAnswers(remainingPeers),
+            ...join.hostChecks,
+            // With its data it would be the old peer, and use the addresses that rmpeer gives to another.
+            ...(isReinstalled ? [mandatory(hasNoOldWeaveData(deadHost))] : []),
+          ],
+          expects: join.expects,
+          saveState: (context) => ({
+            ...dead.saveState(context),
+            ...join.saveState(context),
+          }),
         }),
-      }),
+      ),
       ...join.configure(saved),
       ...dead.steps(saved, join.startChecks(saved)),
       // Put the new host in place of the dead one in each peer's PEERS list.
@@ -74,8 +78,11 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       }),
       // The peers have marked the dead peer's name as removed. If the new host got that name, the mark must go.
       ...others.map((peer) => unmarkReusedNameStep(peer, newHost)),
-      // Update whom the running peers dial, and disable weave on the dead host if it has come back meanwhile.
-      ...unlessReinstalled([...tidyUp(forgetSteps(plan, saved), join.connect(saved)), dead.disableAgain]),
+      // Update whom the running peers dial, and clean the dead host if it answers.
+      ...unlessReinstalled([
+        ...tidyUp(forgetSteps(plan, saved), join.connect(saved)),
+        ...dead.cleanUp(saved),
+      ]),
       finalCheck({
         preconditions: [
           ...dead.nameIsGone([...others, ...join.hosts]).map(unlessNameReused),

@@ -41,7 +41,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     aboutHosts: join.describe,
     hosts: [...others, target, ...join.hosts],
     wayBack: newHost ? { kind: 'remove-peer', target: newHost, before: 'disable' } : undefined,
-    afterwards: describeAftermath,
+    afterwards: (saved) => describeAftermath(saved, oldHost),
     steps: (saved) => [
       beforeRetiring(
         plan,

@@ -49,6 +49,7 @@ import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState, type SavedState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
+import { describeAftermath } from '../steps/aftermath.ts';
 import { finalCheck, perPeerFields, preCheck, step } from '../steps/builders.ts';
 import {
   comesBackAfterWipe,
@@ -192,6 +193,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   });
   return {
     title: msg`Reset stale peer ${hostRef(id)}`,
+    afterwards: (saved) => describeAftermath(saved, id),
     steps: (saved) => [
       member ? resetPreCheck(target, resetTarget) : beforeRetiring(plan, resetPreCheck(target, resetTarget)),
       member ? { stop, work: [wipe(saved)], start } : { stop, work: [disable, wipe(saved)] },

@@ -6,6 +6,7 @@ import { type CheckContext, readsOn } from '../checks/check.ts';
 import { pinnedContainers } from '../checks/network/relocation.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
 import { alsoReading, alsoSaving } from './builders.ts';
+import { describePasswordOutside } from './password-outside.ts';
 import { describeSharedFiles } from './retire.ts';
 import type { Step } from './step.ts';
 
@@ -52,8 +53,8 @@ export function withOrphanedNamesCheck(
   });
 }
 
-/** Says what is left to do about the files and containers of a removed peer; undefined if nothing is. */
-export function describeAftermath(saved: SavedState): Message | undefined {
+/** Says what is left to do about the files, the containers and the password of a removed peer; undefined if nothing is. */
+export function describeAftermath(saved: SavedState, id: HostAddress): Message | undefined {
   const { unserved = [], mayBeServed, unsavedNames, pinned, pinnedCount } = state.read(saved);
   const sentences: Message[] = [describeSharedFiles(saved) ?? []].flat();
   const nobody = mayBeServed ? 'No host that could be read' : 'Nobody';
@@ -63,5 +64,6 @@ export function describeAftermath(saved: SavedState): Message | undefined {
     );
   if (unsavedNames) sentences.push(`Of the names in use, ${unsavedNames} more could not be checked.`);
   if (pinned) sentences.push(msg`${listUpTo(pinned, MAX_NAMED, pinnedCount)} can start on another host now.`);
+  sentences.push(...[describePasswordOutside(saved, id) ?? []].flat());
   return sentences.length > 0 ? joinMessages(sentences) : undefined;
 }

@@ -1,4 +1,4 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
@@ -12,15 +12,18 @@ import {
   warnIfSshRefused,
 } from '../checks/membership/dead-host.ts';
 import { describeDeadPeerName, findDeadPeerName } from '../checks/membership/dead-peer-name.ts';
+import { captureExpulsion, describeExpulsion } from '../checks/membership/expulsion.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
 import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import { lockHeldOn, unitDisabled } from '../checks/service/service.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { removalState, type SavedState } from '../saved-state.ts';
+import { describeAftermath } from './aftermath.ts';
 import { captureConnectTargets } from './peer-lists.ts';
+import { captureEditable, retireFilesSteps, wasEditable } from './retire.ts';
 import { addTombstoneStep, allPeersKnown, captureDeadPeer, confirmDeadStep, rmpeerStep } from './rmpeer.ts';
-import { hostAddresses } from './step.ts';
+import { hostAddresses, type Step } from './step.ts';
 import type { ChecklistItem } from './turn.ts';
 import { disableUnitStep } from './unit.ts';
 
@@ -32,13 +35,21 @@ const whenToSkipDisabling = 'only if the host will be deleted or reinstalled';
  * remaining peers take over its container addresses with `weave rmpeer`.
  * `isReinstalled`: a new installation now runs at the dead host's address.
  */
-export const reclaimDeadPeer = (
-  { id: run, target, newHosts, others }: TargetedInput,
-  isReinstalled = false,
-) => {
+export const reclaimDeadPeer = (plan: TargetedInput, isReinstalled = false) => {
+  const { id: run, target, newHosts, others } = plan;
   const id = target.address;
   const remaining = hostAddresses(others);
   const removal = { run, id, others, joining: hostAddresses(newHosts), isReinstalled };
+  const disableAgain = disableUnitStep(target, {
+    id: 'disable-again',
+    title: msg`Disable weave at boot on ${hostRef(id)}: it is back`,
+    label: 'disable weave',
+    why: msg`${hostRef(id)} came back during this change, and still has its old data.`,
+    optional: whenToSkipDisabling,
+    preconditions: [lockHeldOn(id)],
+    saveState: (context) => captureEditable(context, id),
+    orAway: true,
+  });
   return {
     /** The checks that the target is dead, and that the remaining peers agree on which addresses it owns. */
     preconditions: [
@@ -63,6 +74,8 @@ export const reclaimDeadPeer = (
       ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
       ...(isReset(lookUpHost(context, id)) && !isReinstalled && removalState.write({ resetHost: id })),
       ...captureConnectTargets(context, id, remaining),
+      ...captureExpulsion(context, id),
+      ...(!isReinstalled && lookUpHost(context, id).report === null && captureEditable(context, id)),
     }),
     /**
      * Returns the steps that confirm that the target is dead, mark it as removed on each peer, and run rmpeer.
@@ -85,16 +98,11 @@ export const reclaimDeadPeer = (
         ...laterNeeds,
       ]),
     ],
-    /** The step that disables weave at boot if the dead host came back meanwhile. It goes before the final check. */
-    disableAgain: disableUnitStep(target, {
-      id: 'disable-again',
-      title: msg`Disable weave at boot on ${hostRef(id)}: it is back`,
-      label: 'disable weave',
-      why: msg`${hostRef(id)} came back during this change, and still has its old data.`,
-      optional: whenToSkipDisabling,
-      preconditions: [lockHeldOn(id)],
-      orAway: true,
-    }),
+    /** Returns the steps on the dead host, if it answers by now. They go before the final check. */
+    cleanUp: (saved: SavedState): readonly Step[] => [
+      disableAgain,
+      ...(wasEditable(saved) || removalState.read(saved).resetHost ? retireFilesSteps(plan, saved) : []),
+    ],
     /** Returns the checks that `peers` have taken over the target's addresses, and no longer see the target. */
     nameIsGone: (peers: readonly HostConfig[]) => [
       addressesTakenOver(id, hostAddresses(peers)),
@@ -102,7 +110,13 @@ export const reclaimDeadPeer = (
     ],
     /** The checks that weave neither runs on the dead host, nor starts there at boot. */
     hostStaysOut: [deadHostNotBack(id), unitDisabled(id, { orAway: true })],
-    /** What a person must remember afterwards. */
-    reminder: msg`Reset ${hostRef(id)} before weave ever starts there again: it still has its old data.`,
+    /** Returns what a person must remember afterwards. `more` is for a host that was not reset. */
+    afterwards: (saved: SavedState, more: Message = ''): Message | undefined => {
+      const reminder = msg`Reset ${hostRef(id)} before weave ever starts there again: it still has its old data.${more}`;
+      const first =
+        describeExpulsion(saved, id) ?? (removalState.read(saved).resetHost ? undefined : reminder);
+      const sentences = [first ?? [], describeAftermath(saved, id) ?? []].flat();
+      return sentences.length > 0 ? joinMessages(sentences) : undefined;
+    },
   };
 };

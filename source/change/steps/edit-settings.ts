@@ -9,6 +9,7 @@ import {
 } from '../../host/startup/settings-edit.ts';
 import { type Check, type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import { fileWritten } from '../checks/config/copied-files.ts';
+import { secretStaysWithWeave } from '../checks/config/secret-files.ts';
 import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { whyNotEditable } from '../checks/membership/peer-lists.ts';
@@ -94,7 +95,13 @@ export const editSettingsSteps = (
       on: id,
       ifLeftOut: msg`${hostRef(id)} keeps its old settings, which may cut it off. When it is back, give it the same files by ${consoleCommand('sync')}, and restart it`,
       undo,
-      preconditions: [...canRunAsRoot(id), isEditable, ...preconditions],
+      // Only an edit that writes a secret can make a file private.
+      preconditions: [
+        ...canRunAsRoot(id),
+        isEditable,
+        ...(isPrivate ? secretStaysWithWeave(id, path, written) : []),
+        ...preconditions,
+      ],
       action,
       postconditions: [
         withReads(editReads, fileWritten(id, path, written)),

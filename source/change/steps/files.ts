@@ -26,6 +26,7 @@ import {
   warnOfHiddenContent,
 } from '../checks/config/copied-files.ts';
 import { keepsOwnIdentity } from '../checks/config/copied-identity.ts';
+import { secretStaysWithWeave } from '../checks/config/secret-files.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { type CommandAction, commandAction } from './action.ts';
@@ -265,6 +266,7 @@ export const copyEnvironmentFileStep = (
     on: id,
     preconditions: [
       ...[...canRunAsRoot(id), canWriteCopiedFile(from, id, path)].map(readsOnlyFiles),
+      ...secretStaysWithWeave(id, path, written),
       ...preconditions,
       ...copyChecks,
     ],

@@ -2,6 +2,7 @@ import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { findFile } from '../../cluster/host-layout.ts';
+import { isReadAsRoot } from '../../host/facts/account.ts';
 import { fileItems } from '../../host/files/environment-file.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
@@ -33,10 +34,11 @@ import { canRunAsRoot } from '../checks/hosts.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckIssue, inconclusive, warn } from '../checks/result.ts';
 import type { TargetedInput } from '../procedure.ts';
-import { defineState, listField, type SavedState } from '../saved-state.ts';
+import { defineState, flagField, listField, type SavedState, textField } from '../saved-state.ts';
 import { type CommandAction, commandAction } from './action.ts';
 import { alsoChecking, alsoSaving, step } from './builders.ts';
 import { environmentFileEdit } from './files.ts';
+import { capturePassword, warnOfPasswordCopies } from './password-outside.ts';
 import { hostAddresses, type Step, type StepFields } from './step.ts';
 import { undoByHand } from './undo.ts';
 import { unitFileEdit } from './unit.ts';
@@ -57,6 +59,10 @@ const state = defineState({
   keptFiles: listField('kept-files'),
   /** The others that have peers or the password. */
   keptInDoubt: listField('kept-in-doubt'),
+  /** Whether a host that is removed as dead lets the change edit its files. */
+  isEditable: textField('dead-host-editable'),
+  /** Set if the pre-check could not read the host. */
+  wasUnread: flagField('dead-host-unread'),
 });
 
 /** Returns the members that read a file of the leaving host, and those of which that is unknown. */
@@ -73,8 +79,26 @@ function readersOf(plan: Retirement, file: StoredFile, context: CheckContext) {
 }
 
 /** Null if the pre-check has saved nothing, and the host doesn't say where the file is stored. */
-const isShared = (file: StoredFile, { saved }: CheckContext): boolean | null =>
-  state.read(saved).sharedFiles?.includes(file.name) ?? (lacksOrigin(file) ? null : mayBeMounted(file));
+function isShared(plan: Retirement, file: StoredFile, context: CheckContext): boolean | null {
+  const { sharedFiles, wasUnread } = state.read(context.saved);
+  if (sharedFiles) return sharedFiles.includes(file.name);
+  if (lacksOrigin(file)) return null;
+  return mayBeMounted(file) || (wasUnread === true && readersOf(plan, file, context).hasAny);
+}
+
+/** Returns, as saved state, whether the files of a host that is removed as dead can be edited now. */
+export function captureEditable(context: CheckContext, id: HostAddress): SavedState {
+  const { facts } = lookUpHost(context, id);
+  const isEditable =
+    facts !== null &&
+    isReadAsRoot(facts) &&
+    environmentFiles(facts).every((file) => file.state !== 'unreadable');
+  if (isEditable) return state.write({ isEditable: 'yes' });
+  return wasEditable(context.saved) ? state.write({ isEditable: 'no' }) : {};
+}
+
+/** Whether `captureEditable` has last found that they can. */
+export const wasEditable = (saved: SavedState): boolean => state.read(saved).isEditable === 'yes';
 
 /** Says in which files the removed host keeps peers or the password; undefined if in none. */
 export function describeSharedFiles(saved: SavedState): string | undefined {
@@ -154,11 +178,7 @@ function foreignPasswordIssue(id: HostAddress, context: CheckContext): CheckIssu
 }
 
 /** Returns the pre-check of a change that ends with `retireFilesSteps`. It warns of what the host will keep. */
-export function beforeRetiring(
-  plan: Retirement,
-  preCheck: Step,
-  isRetired = (_: CheckContext) => true,
-): Step {
+export function beforeRetiring(plan: Retirement, preCheck: Step): Step {
   const id = plan.target.address;
   const check = checkOn(
     [id],
@@ -166,14 +186,13 @@ export function beforeRetiring(
     msg`PEERS and the password on ${hostRef(id)} can be deleted`,
     (context) => {
       const { facts } = lookUpHost(context, id);
-      if (!isRetired(context)) return null;
       const kept = facts ? storedFiles(facts).map((file) => keptIssue(plan, facts, file, context)) : [];
       return mergeIssues([foreignPasswordIssue(id, context), ...kept]);
     },
   );
   const save = (context: CheckContext): SavedState => {
     const { facts } = lookUpHost(context, id);
-    if (!facts) return {};
+    if (!facts) return state.write({ wasUnread: true });
     const files = storedFiles(facts);
     const shared = files.filter((file) => readersOf(plan, file, context).hasAny);
     if (shared.length === 0 && !files.some(mayBeMounted)) return {};
@@ -188,7 +207,11 @@ export function beforeRetiring(
       keptInDoubt: namesOf(kept.get(false)),
     });
   };
-  return alsoSaving(alsoChecking(preCheck, [onlyInPlan({ ...check, isQuiet: true })]), save);
+  const checks = [onlyInPlan({ ...check, isQuiet: true }), warnOfPasswordCopies(id)];
+  return alsoSaving(alsoChecking(preCheck, checks), (context) => ({
+    ...save(context),
+    ...capturePassword(context, id),
+  }));
 }
 
 /** An edit of one file. */
@@ -205,7 +228,7 @@ function editsOf(plan: Retirement): readonly Edit[] {
     const file = facts && name !== undefined && retire(plan, facts, name, context);
     if (!file) return null;
     const stored = storedFiles(facts).find((one) => one.name === name);
-    const stays = stored !== undefined && isShared(stored, context);
+    const stays = stored !== undefined && isShared(plan, stored, context);
     if (stays === null && file.text !== file.retired) return null;
     return { path, mode: file.mode, text: stays ? file.text : file.retired };
   };
@@ -227,7 +250,14 @@ function editsOf(plan: Retirement): readonly Edit[] {
 
 /** Returns a check of the files of the removed host. */
 const filesCheck = (id: string, find: Parameters<typeof hostCheck>[3]): Check =>
-  readsOnlyFiles(hostCheck(id, 'file-retired', msg`${hostRef(id)} has neither PEERS nor a password`, find));
+  readsOnlyFiles(
+    hostCheck(
+      id,
+      'file-retired',
+      msg`Weave's files on ${hostRef(id)} have neither PEERS nor a password`,
+      find,
+    ),
+  );
 
 function editIssue(id: string, { action, diff }: Edit, context: CheckContext): CheckIssue {
   const [path, lines] = [displayPath(action.file?.path ?? ''), diff(context)?.lines];
@@ -235,10 +265,10 @@ function editIssue(id: string, { action, diff }: Edit, context: CheckContext): C
   return lines.length === 0 ? null : msg`${path} on ${hostRef(id)} still has PEERS or a password.`;
 }
 
-const ownFiles = (facts: HostFacts, context: CheckContext) =>
-  filesWithOwnBackups(facts, (file) => isShared(file, context) !== false);
+const ownFiles = (plan: Retirement, facts: HostFacts, context: CheckContext) =>
+  filesWithOwnBackups(facts, (file) => isShared(plan, file, context) !== false);
 
-/** Returns the steps after which a removed host can't rejoin by a manual start, and has no copy of the password. */
+/** Returns the steps after which a removed host doesn't rejoin by a manual start. */
 export function retireFilesSteps(plan: Retirement, saved: SavedState): readonly Step[] {
   const id = plan.target.address;
   const title = msg`Delete PEERS and the password on ${hostRef(id)}`;
@@ -250,7 +280,7 @@ export function retireFilesSteps(plan: Retirement, saved: SavedState): readonly 
       group: { id: 'retire', title: () => title, label: () => label },
       why:
         describeSharedFiles(saved) ??
-        msg`Without PEERS and the password, ${hostRef(id)} can't join again. Its other settings stay.`,
+        msg`Then a start of weave on ${hostRef(id)} no longer joins it to the cluster. Its other settings stay.`,
       on: id,
       optional: msg`only if the disk of ${hostRef(id)} will be wiped`,
       preconditions: canRunAsRoot(id).map(readsOnlyFiles),
@@ -260,10 +290,10 @@ export function retireFilesSteps(plan: Retirement, saved: SavedState): readonly 
   const edits = editsOf(plan);
   const deletion: CommandAction['command'] = (context) => {
     const { facts } = lookUpHost(context, id);
-    return facts && deleteBackups(ownFiles(facts, context));
+    return facts && deleteBackups(ownFiles(plan, facts, context));
   };
   const nothingLeft = filesCheck(id, (facts, context) => {
-    const own = ownFiles(facts, context);
+    const own = ownFiles(plan, facts, context);
     const left = facts.setup?.backups?.find((backup) => own.some((path) => isBackupOf(backup, path)));
     if (left !== undefined) return msg`${displayPath(left)} on ${hostRef(id)} is still there.`;
     return mergeIssues(edits.map((edit) => editIssue(id, edit, context)));

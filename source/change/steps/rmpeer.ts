@@ -27,6 +27,7 @@ import {
   findDeadPeerName,
   savedDeadPeerName,
 } from '../checks/membership/dead-peer-name.ts';
+import { wasExpelled } from '../checks/membership/expulsion.ts';
 import { peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/membership/tombstones.ts';
 import { unitDisabled } from '../checks/service/service.ts';
@@ -113,7 +114,7 @@ export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
   const instruction = hasNoHost
     ? msg`Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
     : msg`Check ${allHostRefs([id, ...absentPeers], ' and ')} at ${absentPeers.length > 0 ? 'their' : 'its'} own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
-  return checkStep({
+  const confirmation = checkStep({
     id: CONFIRM_DEAD_ID,
     title: msg`Confirm that ${deadPeerRef(removal)} is ${hasNoHost ? 'gone' : 'dead'}`,
     why: `A ${hasNoHost ? 'machine' : 'host'} that is only cut off looks the same from here. If weave still runs there, two peers will hand out the same addresses. Once you confirm, the peers mark it as removed.`,
@@ -125,6 +126,19 @@ export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
       when: hasNoHost ? 'it is gone for good' : 'weave there is stopped for good',
     },
   });
+  if (!wasExpelled(saved)) return confirmation;
+  const stopped =
+    absentPeers.length > 0 ? msg` Weave must be stopped on ${allHostRefs(absentPeers, ' and ')}.` : '';
+  return {
+    ...confirmation,
+    title: msg`Confirm that ${hostRef(id)} stays cut off`,
+    why: 'Weave may still run there. If it links again, two peers will hand out the same addresses. Once you confirm, the peers mark it as removed.',
+    action: {
+      kind: 'human',
+      instruction: msg`The other peers have a null route to ${hostRef(id)}. Keep it, and reboot none of them, until the cluster has a new password.${stopped}`,
+      when: 'it stays cut off',
+    },
+  };
 };
 
 /** Returns the step that writes a tombstone for the dead peer on `peer`, so that nobody runs rmpeer for it twice. */

@@ -16,5 +16,6 @@ export const EXTRAS = [
   'sockets', // Whom the containers are connected to.
   'ready', // A run of the site's hook of that name.
   'placement', // The fixed addresses and the volumes of the containers.
+  'copies', // The files beside weave's that have its password.
 ] as const;
 export type Extra = (typeof EXTRAS)[number];

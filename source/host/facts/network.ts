@@ -24,6 +24,14 @@ const routeDestinations = (
     return words.slice(0, 2).find((word) => IPV4_DESTINATION.test(word)) ?? [];
   });
 
+/** Reads the single addresses to which a host refuses to send. `routes` says if they are unknown. */
+export function readNullRoutes(fields: ProbeFields): { readonly nullRoutes?: readonly string[] } {
+  const nullRoutes = fields
+    .all('route')
+    .flatMap((line) => /^(?:unreachable|prohibit|blackhole) ([\d.]+)(?:\s|$)/.exec(line)?.[1] ?? []);
+  return nullRoutes.length > 0 ? { nullRoutes } : {};
+}
+
 /** Keeps only the destination of a route that collides with weave's range. */
 const collidingDestination: Disguise = (text, { ranges }) => {
   const words = text.split(/\s+/);

@@ -46,18 +46,24 @@ const disguiseChange: Disguise = (text, pseudonyms) => {
 
 const MAX_CHANGES = 100;
 
+function withPassword(change: LoggedChange, lines: readonly string[]): LoggedChange {
+  const password = (['same', 'other'] as const).find((word) => lines.includes(`${change.id} ${word}`));
+  return password ? { ...change, password } : change;
+}
+
 /** The changes in the audit log, oldest first. */
 export const changes = defineFact<readonly LoggedChange[]>({
   subject: 'removals',
   readWhen: 'always',
-  fields: { change: disguiseChange },
+  fields: { change: disguiseChange, 'change-password': (text, { alias }) => text.replace(/^\S+/, alias) },
   example: [],
   read: (fields) =>
     knownFact(
       fields
         .all('change')
         .slice(-MAX_CHANGES)
-        .flatMap((line) => readLoggedChange(line) ?? []),
+        .flatMap((line) => readLoggedChange(line) ?? [])
+        .map((change) => withPassword(change, fields.all('change-password'))),
     ),
   ifSilent: () => knownFact([]),
   restsOn: reclaimed,

@@ -25,6 +25,7 @@ export const GAP_SUBJECTS = {
   ports: 'free ports',
   trial: 'trial of the weave script',
   writes: 'trial write',
+  copies: 'copies of the password',
   attributes: 'file attributes',
   units: 'units that depend on weave',
   proxy: "clients of weave's proxy",

@@ -10,6 +10,7 @@ import { debt, hooks, ready } from './hooks.ts';
 import { fetches, images, launchImages } from './images.ts';
 import type { Known } from './known.ts';
 import { addresses, inUse, ipv6OnlyPorts, routes, sshPath } from './network.ts';
+import { passwordCopies } from './password-copies.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
 import { placements } from './placement.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
@@ -56,6 +57,7 @@ export const factTable = {
   applications,
   placements,
   protectedFiles,
+  passwordCopies,
   sockets,
   userspace,
   debt,

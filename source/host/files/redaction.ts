@@ -15,7 +15,7 @@ import {
 import { splitArguments } from '../../weave/launch-arguments.ts';
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
-import { type Directive, findWeaveCalls, referencedVariable } from './unit-directives.ts';
+import { type Directive, findWeaveCalls, isLiteralToSystemd, referencedVariable } from './unit-directives.ts';
 
 // Redacts settings and environment files for display: each line is shown up to the first word that is not known to
 // be harmless.
@@ -143,21 +143,34 @@ export const keepWhileHarmless = (
   return end < 0 ? { words, isCut: false } : cutAfter(words.slice(0, end));
 };
 
-/** Whether the value of an option may be shown. If the option may take a secret, only `$NAME` or nothing may. */
+/** Who expands the variables in a text. In the value of a variable, nobody does. */
+export type Expander = 'nobody' | 'systemd' | 'shell';
+
+/** Whether an option's value is a variable. `isInline`: it is a part of `--option=value`. */
+function isReference(value: string, isInline: boolean, expander: Expander): boolean {
+  if (expander === 'nobody' || referencedVariable(value) === undefined) return false;
+  return expander === 'shell' || !isInline || !isLiteralToSystemd(`=${value}`);
+}
+
+/** Whether the value of an option may be shown. If the option may take a secret, only nothing may. */
 const isHarmlessOptionValue = (option: string, value: string): boolean => {
-  if (!isShownOption(option)) return value === '' || referencedVariable(value) !== undefined;
+  if (!isShownOption(option)) return value === '';
   const looksLikeOption = /^-./.test(value);
   return hasExpectedFormat(option, value) && !looksLikeOption;
 };
 
-/** Whether an option gives a password in one word. With `$` or a backtick, it may be a longer shell expression. */
+/** Whether an option gives a password in one word. It may also begin a longer expression of a shell. */
 const isLiteralPassword = (option: string, value: string): boolean =>
-  /^--?password$/.test(option) && !/[$`]/.test(value);
+  /^--?password$/.test(option) && !/\$[({]|`/.test(value);
 
 const uncut = (words: readonly string[]): ShownWords => ({ words, isCut: false });
 
 /** Redacts one peer or option. If the value of the option is the next word, it consumes that word from `rest`. */
-const redactArgument = ({ text, written }: Word, rest: Iterator<Word, undefined>): ShownWords => {
+const redactArgument = (
+  { text, written }: Word,
+  rest: Iterator<Word, undefined>,
+  expander: Expander,
+): ShownWords => {
   // This splits `--mtu=1376` at the equals sign. A word without a leading dash is no option.
   const [, option, inlineValue] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
   if (option === undefined) return isPeer(text) ? uncut([written]) : cutAfter([]);
@@ -165,18 +178,18 @@ const redactArgument = ({ text, written }: Word, rest: Iterator<Word, undefined>
   if (!takesValue && !isShownOption(option)) return cutAfter([]);
   const valueWord = takesValue && inlineValue === undefined ? rest.next().value : undefined;
   const value = inlineValue ?? valueWord?.text ?? '';
-  if (isHarmlessOptionValue(option, value))
+  if (isHarmlessOptionValue(option, value) || isReference(value, !valueWord, expander))
     return uncut(valueWord ? [written, valueWord.written] : [written]);
   if (!isLiteralPassword(option, value)) return cutAfter([option]);
   return uncut([valueWord ? `${option} ${REDACTED}` : `${option}=${REDACTED}`]);
 };
 
 /** Redacts the arguments of `weave launch`. A password is exactly one word, so the words after it are still shown. */
-export const redactArguments = (all: readonly Word[]): ShownWords => {
+export const redactArguments = (all: readonly Word[], expander: Expander): ShownWords => {
   const words: string[] = [];
   const rest = all.values();
   for (const word of rest) {
-    const shown = redactArgument(word, rest);
+    const shown = redactArgument(word, rest, expander);
     words.push(...shown.words);
     if (shown.isCut) return { words, isCut: true };
   }
@@ -187,7 +200,7 @@ export const redactArguments = (all: readonly Word[]): ShownWords => {
 const redactArgumentList = (value: string): string => {
   // With backslashes it is not certain where a word ends.
   if (value.includes('\\')) return REDACTED;
-  const { words } = redactArguments(splitArguments(value));
+  const { words } = redactArguments(splitArguments(value), 'nobody');
   return words.some((word) => word.endsWith(REDACTED)) ? words.join(' ') : value;
 };
 

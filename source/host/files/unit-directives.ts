@@ -116,17 +116,21 @@ const shellWords = (text: string, offset: number): readonly Word[] =>
     .filter((word, at, all) => !isRedirection(word, all[at - 1]))
     .map((word) => ({ ...word, text: word.text.replaceAll('$$', () => '$').replace(/^"(.*)"$/, '$1') }));
 
+/** Returns the script of `sh -c SCRIPT`, if these words are such a command. */
+const scriptOf = ([program, flag, script]: readonly Word[]): Word | undefined =>
+  program && SHELL.test(program.text) && /^-[a-z]*c[a-z]*$/.test(flag?.text ?? '') ? script : undefined;
+
+/** Whether a shell runs the commands of a directive, and so expands their variables. */
+export const runsInShell = ({ key, value }: Directive): boolean =>
+  key === 'Script' || scriptOf(splitUnitWords(value)) !== undefined;
+
 /** Returns the commands that a directive runs, each as its words. For `sh -c` these are the commands of its script. */
 export const parseCommands = memoize(({ key, value }: Directive): readonly (readonly Word[])[] => {
   if (!/^Exec|^Script$/.test(key)) return [];
   const outer = key === 'Script' ? shellWords(value, 0) : splitUnitWords(value);
-  const [program, flag, script] = outer;
-  const runsShell =
-    program && script && SHELL.test(program.text) && /^-[a-z]*c[a-z]*$/.test(flag?.text ?? '');
+  const script = scriptOf(outer);
   // The offsets leave out the quotes around the script.
-  const words = runsShell
-    ? shellWords(value.slice(script.start + 1, script.end - 1), script.start + 1)
-    : outer;
+  const words = script ? shellWords(value.slice(script.start + 1, script.end - 1), script.start + 1) : outer;
   const commands: Word[][] = [[]];
   for (const word of words) {
     if (/^[;&|]+$/.test(word.text)) commands.push([]);
@@ -166,6 +170,9 @@ export const findWeaveCalls = (directives: readonly Directive[], verb: string): 
 /** Returns the name in `$NAME` or `${NAME}`; undefined for any other word. */
 export const referencedVariable = (word: string): string | undefined =>
   /^\$\{?([A-Za-z_]\w*)\}?$/.exec(word)?.[1];
+
+/** Whether systemd leaves the `$` in a word as it is. It expands `$NAME` only as a word of its own. */
+export const isLiteralToSystemd = (word: string): boolean => !/^\$\w+$|\$\{/.test(word);
 
 /** An edit that replaces the text between two offsets. */
 export type TextEdit = { readonly start: number; readonly end: number; readonly text: string };

@@ -11,6 +11,7 @@ import {
 import { parseArguments } from '../../weave/launch-arguments.ts';
 import {
   cutAfter,
+  type Expander,
   type FilePart,
   isHarmlessName,
   isPeer,
@@ -86,7 +87,7 @@ const prepend = ({ written }: Word, { words, isCut }: ShownWords): ShownWords =>
 const redactShellScript = (script: Word, passed: PassedVariables): ShownWords => {
   // In `a; b` the semicolon must become a word of its own to be seen as an operator.
   const scriptWords = unitWords(script.text.replace(/;(?=\s)/g, ' ;'));
-  const { words, isCut } = redactCommands(scriptWords, passed);
+  const { words, isCut } = redactCommands(scriptWords, passed, 'shell');
   const hidesNothing = !words.some((word) => word.includes(REDACTED));
   return { words: [hidesNothing ? script.written : `'${words.join(' ')}'`], isCut };
 };
@@ -99,9 +100,10 @@ const redactProgramArguments = (
   program: string,
   args: readonly Word[],
   passed: PassedVariables,
+  expander: Expander,
 ): ShownWords => {
   const runsAnotherProgram = /(?:^|[/-])(?:env|exec)$/.test(program);
-  if (runsAnotherProgram) return redactCommands(args, passed);
+  if (runsAnotherProgram) return redactCommands(args, passed, expander);
 
   const [first, second] = args;
   const runsScript = /sh$/.test(program) && first && second && /^-[elux]*c$/.test(first.text);
@@ -111,7 +113,7 @@ const redactProgramArguments = (
   }
 
   const isWeave = /weave[^/]*$/i.test(program);
-  if (isWeave && first?.text === 'launch') return prepend(first, redactArguments(args.slice(1)));
+  if (isWeave && first?.text === 'launch') return prepend(first, redactArguments(args.slice(1), expander));
   if (isWeave && first?.text === 'expose') return prepend(first, redactExposeArguments(args.slice(1)));
   return keepWhileHarmless(
     args,
@@ -127,21 +129,24 @@ const redactProgramArguments = (
 const SHELL_OPERATOR = /^(?:;|&&|\|\|?)$/;
 
 /** Redacts the commands of an `Exec` directive, or of the script that it gives to a shell. */
-const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
+const redactCommands = (all: readonly Word[], passed: PassedVariables, expander: Expander): ShownWords => {
   const [first, ...rest] = all;
   if (first === undefined) return { words: [], isCut: false };
 
   const end = all.findIndex(({ written }) => SHELL_OPERATOR.test(written));
   const operator = all[end];
   if (operator) {
-    const firstCommand = redactCommands(all.slice(0, end), passed);
-    return followedBy(firstCommand, () => prepend(operator, redactCommands(all.slice(end + 1), passed)));
+    const firstCommand = redactCommands(all.slice(0, end), passed, expander);
+    return followedBy(firstCommand, () =>
+      prepend(operator, redactCommands(all.slice(end + 1), passed, expander)),
+    );
   }
 
   const isAssignment = /^\w+=/.test(first.text);
-  if (isAssignment) return followedBy(redactAssignments([first], passed), () => redactCommands(rest, passed));
+  if (isAssignment)
+    return followedBy(redactAssignments([first], passed), () => redactCommands(rest, passed, expander));
   if (!isProgram(first.text)) return cutAfter([]);
-  return prepend(first, redactProgramArguments(first.text, rest, passed));
+  return prepend(first, redactProgramArguments(first.text, rest, passed, expander));
 };
 
 /** Directives whose value is free text for people. */
@@ -153,7 +158,7 @@ const TAKES_NAME = /^(?:User|Group|SyslogIdentifier)$/;
 
 /** Returns what may be shown of a directive's value. Which words are harmless depends on its key. */
 const redactDirective = (key: string, all: readonly Word[], passed: PassedVariables): ShownWords => {
-  if (key.startsWith('Exec')) return redactCommands(all, passed);
+  if (key.startsWith('Exec')) return redactCommands(all, passed, 'systemd');
   if (key === 'Environment') return redactAssignments(all, passed);
   return keepWhileHarmless(all, (text, at) => {
     if (DATA.test(key)) return false;

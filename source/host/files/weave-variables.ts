@@ -1,11 +1,10 @@
+import { READ_BY_WEAVE } from '../../weave/harmless-patterns.ts';
 import type { Directive } from './unit-directives.ts';
 
 // Tells what belongs to weave from what belongs to its host. A unit may read a file that others read too, such as
 // /etc/environment. Changes neither compare, copy nor delete the host's own lines there.
 
-/** Matches the variables that the weave script reads, or the Docker client that it calls. */
-const READ_BY_WEAVE =
-  /^(?:WEAVE\w*|PEERS|AWSVPC|CHECKPOINT_DISABLE|COVERAGE|IPTABLES_BACKEND|PROXY_HOST|DOCKERHUB_USER|DOCKER_(?:API_VERSION|BRIDGE|CERT_PATH|CLIENT_ARGS|CLIENT_HOST|CONTEXT|HOST|TLS_VERIFY))$/;
+const readByWeave = new RegExp(READ_BY_WEAVE);
 
 /** Every program uses these, so they are the host's even if the unit names them. */
 const OF_EVERY_PROGRAM = /^(?:PATH|HOME|LANG)$/;
@@ -13,7 +12,7 @@ const OF_EVERY_PROGRAM = /^(?:PATH|HOME|LANG)$/;
 /** Returns the test for whether weave, or a unit with these directives, uses a variable. */
 export function usedVariables(directives: readonly Directive[]): (name: string) => boolean {
   const inUnit = new Set(directives.flatMap(({ value }) => value.match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? []));
-  return (name) => READ_BY_WEAVE.test(name) || (inUnit.has(name) && !OF_EVERY_PROGRAM.test(name));
+  return (name) => readByWeave.test(name) || (inUnit.has(name) && !OF_EVERY_PROGRAM.test(name));
 }
 
 /**

@@ -1,7 +1,9 @@
 import { parseArguments, splitArguments } from '../../weave/launch-arguments.ts';
 import {
   type FileLocation,
+  isLiteralToSystemd,
   referencedVariable,
+  runsInShell,
   splitUnitWords,
   type WeaveCall,
 } from '../files/unit-directives.ts';
@@ -52,6 +54,13 @@ export const collectVariables = (
 
 type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: string };
 
+/** Whether an argument is a password whose `$` nobody expands, as in `--password=$ecret`. */
+const isLiteralPassword = (
+  { option, words }: ReturnType<typeof parseArguments>[number],
+  { directive }: WeaveCall,
+): boolean =>
+  option === 'password' && !runsInShell(directive) && words.every(({ text }) => isLiteralToSystemd(text));
+
 /**
  * Expands the variables in the arguments of a launch. `$NAME` and `${NAME}` are treated alike: systemd splits only the
  * first into words, but the weave script then splits the second.
@@ -71,6 +80,8 @@ export const expandArguments = (launch: WeaveCall, variables: Startup['variables
       // Such as `$PEERS`, which expands to any number of arguments.
       holders.push(variable);
       for (const { text } of splitArguments(expand(argument.value))) words.push({ text, holder: variable });
+    } else if (isLiteralPassword(argument, launch)) {
+      words.push(...argument.words.map(({ text }) => ({ text: text.replaceAll('$$', () => '$') })));
     } else {
       for (const { text } of argument.words) words.push({ text: expand(text), valueFrom: variable });
     }

@@ -4,6 +4,7 @@ import { describeHiddenNames } from '../files/redaction.ts';
 import type { FileFlaw, HostFacts } from '../host-facts.ts';
 import { SYNC_ADVICE } from '../sync-advice.ts';
 import type { Obstacle } from './obstacle.ts';
+import { skippedSettingObstacle } from './skipped-settings.ts';
 import { analyzeStartup } from './startup.ts';
 
 // Turns a flaw that makes systemd misread an environment file, such as a byte order mark, into an `Obstacle`: a reason
@@ -12,7 +13,9 @@ import { analyzeStartup } from './startup.ts';
 /** Before this version of systemd, a comment that ends with a backslash continues on the next line. */
 const COMMENTS_END_SINCE = 254;
 
-const FLAWS: Readonly<Record<FileFlaw['kind'], { readonly what: string; readonly remedy: Message }>> = {
+type Kind = Exclude<FileFlaw['kind'], 'skipped'>;
+
+const FLAWS: Readonly<Record<Kind, { readonly what: string; readonly remedy: Message }>> = {
   'byte-order-mark': {
     what: 'begins with a byte order mark',
     remedy: msg`${SYNC_ADVICE}: that removes the mark.`,
@@ -29,7 +32,7 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], { readonly what: string; readonly
 };
 
 /** A flaw with the path of its file. `affected` names the variable that is misread, or is "its settings". */
-type LocatedFlaw = FileFlaw & { readonly path: string; readonly affected: string };
+type LocatedFlaw = FileFlaw & { readonly kind: Kind; readonly path: string; readonly affected: string };
 
 /** Returns the flaws in a host's environment files that matter with its version of systemd. */
 const findFlaws = (facts: HostFacts): readonly LocatedFlaw[] => {
@@ -40,9 +43,11 @@ const findFlaws = (facts: HostFacts): readonly LocatedFlaw[] => {
     // A flaw that names no variable affects the whole file. In the file with the peers, their variable matters most.
     const affectedByDefault = file === facts.file ? facts.file.variable : 'its settings';
     for (const flaw of file.flaws) {
-      if (flaw.kind === 'continued-comment' && !continuesComments) continue;
+      const { kind } = flaw;
+      if (kind === 'skipped' || (kind === 'continued-comment' && !continuesComments)) continue;
       flaws.push({
         ...flaw,
+        kind,
         path: file.path,
         affected: describeHiddenNames(flaw.variable) || affectedByDefault,
       });
@@ -86,7 +91,7 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const listVariable = facts.file.variable;
   const flaws = findFlaws(facts);
   const flaw = flaws.find((candidate) => isolatesPeer(candidate, listVariable)) ?? flaws[0];
-  if (flaw === undefined) return null;
+  if (flaw === undefined) return skippedSettingObstacle(facts);
   return flaw.kind === 'trailing-comment'
     ? wrongValueObstacle(flaw, listVariable)
     : lostValueObstacle(flaw, listVariable);

@@ -44,11 +44,17 @@ const sections = (lines: readonly string[], field: string) => {
 const readFlaws = (fields: ProbeFields): readonly FileFlaw[] =>
   fields.all('file-flaw').flatMap((text) => {
     const [, kind, line, variable = ''] =
-      /^(byte-order-mark|continued-comment|trailing-comment|not-utf-8) (\d{1,5})(?: (\w{1,80}))?$/.exec(
+      /^(byte-order-mark|continued-comment|trailing-comment|not-utf-8|skipped) (\d{1,5})(?: (\w{1,80}))?$/.exec(
         text,
       ) ?? [];
     return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
   });
+
+/** Parses `LINE VARIABLE PATH`. Any other line gives an empty list. */
+const parseSkippedLine = (text: string): NonNullable<Setup['skippedLines']> => {
+  const [, line, variable = '', path] = /^(\d{1,5}) (\w{1,80}) (.+)$/.exec(text) ?? [];
+  return path ? [{ path, line: Number(line), variable }] : [];
+};
 
 /** Parses lines of `NAME SHA256`, each of which stands for the secret value of a variable or of `--password`. */
 const parseDigests = (lines: readonly string[]): Readonly<Record<string, string>> =>
@@ -147,6 +153,20 @@ const parseOrigin = (line: string): readonly (readonly [string, FileOrigin])[] =
 export const readOrigins = (fields: ProbeFields): Pick<HostFacts, 'origins'> =>
   fields.first('file-origin') ? { origins: new Map(fields.all('file-origin').flatMap(parseOrigin)) } : {};
 
+/** Parses the lists that most hosts lack. `texts` returns the lines of a field. */
+function readRareLists(
+  texts: (field: string) => readonly string[],
+): Pick<Setup, 'skippedLines' | 'otherReaders'> {
+  const skippedLines = texts('unit-skipped').flatMap(parseSkippedLine);
+  const otherReaders = texts('file-reader')
+    .map(splitFirstWord)
+    .map(([unit, path]) => ({ unit, path }));
+  return {
+    ...(skippedLines.length > 0 && { skippedLines }),
+    ...(otherReaders.length > 0 && { otherReaders }),
+  };
+}
+
 const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
 /**
@@ -192,6 +212,7 @@ export const readSetup = (
     ...(fields.first('open-file') && { openFiles: texts('open-file') }),
     ...(fields.first('open-backup') && { openBackups: texts('open-backup') }),
     ...(fields.first('backup') && { backups: texts('backup') }),
+    ...readRareLists(texts),
     ...(fields.first('unit-target') && { unitTarget: text('unit-target') }),
     unitFiles: filesOfKind('unit'),
     // `yes NAME` or `no NAME` tells whether a path or unit that the change asked about exists.

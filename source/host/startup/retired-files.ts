@@ -7,15 +7,16 @@ import {
   applyEdits,
   type Directive,
   findWeaveCalls,
+  isLiteralToSystemd,
   parseCommands,
   parseDirectives,
+  runsInShell,
   splitUnitWords,
   type TextEdit,
   type Word,
 } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
-import { passwordOptionVariable } from './settings-edit.ts';
-import { analyzeStartup } from './startup.ts';
+import { analyzeStartup, passwordOptionVariable } from './startup.ts';
 
 // Computes the files of a host that has left its cluster. They lose the list of peers and weave's password, and nothing
 // else, so that `add` finds all that was the host's own.
@@ -84,7 +85,10 @@ function directiveEdits(parts: Parts, directive: Directive): readonly TextEdit[]
     return [{ start: at.start, end: at.end, text: '' }];
   const launchArguments = findWeaveCalls([directive], 'launch')
     .flatMap((launch) => parseArguments(launch.words))
-    .filter((argument) => isTaken(parts, argument) && isLiteral(argument.value))
+    .filter((argument) => isTaken(parts, argument))
+    .filter(({ value, words }) =>
+      runsInShell(directive) ? isLiteral(value) : words.every(({ text }) => isLiteralToSystemd(text)),
+    )
     .filter(({ option, value }) => option !== null || isPeer(value));
   return [
     ...variables,

@@ -7,7 +7,9 @@ import { backupPath, matchesFilePattern } from '../files/environment-paths.ts';
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
 import { apiFor, dockerOf, neededApi, withApiOption } from './docker-api.ts';
-import { analyzeStartup } from './startup.ts';
+import { passwordFile } from './secret-files.ts';
+import { skippedLinesOf } from './skipped-settings.ts';
+import { analyzeStartup, passwordVariable } from './startup.ts';
 
 // Computes new texts for the environment files of weave's systemd unit. Nothing here writes to a host. The edits need
 // each file's `content`, which is read only for a change. The texts are not redacted, so they may contain the password.
@@ -26,13 +28,26 @@ const assign = (facts: HostFacts, file: FileState, text: string, name: string, v
   if (value === null) return withoutVariable(text, name);
   const existing = assignmentsOf(text, name).at(-1);
   if (existing) return existing.value === value ? text : withVariable(text, name, value);
-  // This file lacks the variable. Add it only to the host's main file, and only if no other file sets it.
+  // This file lacks the variable. Add it only to one file, and only if no other file sets it.
   const isSetInAnyFile = analyzeStartup(facts).files.some(
     ({ content }) => assignmentsOf(content?.reveal() ?? '', name).length > 0,
   );
-  const isMainFile = file.name === facts.file.name;
-  return isMainFile && !isSetInAnyFile ? withVariable(text, name, value) : text;
+  const home = name === passwordVariable(facts) ? passwordFile(facts) : facts.file;
+  return file.name === home.name && !isSetInAnyFile ? withVariable(text, name, value) : text;
 };
+
+/** Returns the text of a file without the lines that fail to set these variables. A part of another value stays. */
+function withoutSkippedLines(facts: HostFacts, file: FileState, text: string, values: Assignments): string {
+  const { lines, entries } = parseEnvironmentFile(text);
+  const isDropped = (at: number) =>
+    skippedLinesOf(facts, file).some(({ line, variable }) => {
+      const entry = entries.find(({ firstLine, lastLine }) => firstLine < line && line <= lastLine + 1);
+      const isOtherValue = entry && /^\w+$/.test(entry.name) && entry.name.toUpperCase() !== variable;
+      if (!values.has(variable) || isOtherValue) return false;
+      return line - 1 <= at && at <= (entry?.lastLine ?? line - 1);
+    });
+  return lines.filter((_, at) => !isDropped(at)).join('');
+}
 
 /** Returns the values for one host. New options for Docker don't cost it the API version that its Docker needs. */
 const keepingApiOption = (values: Assignments, facts: HostFacts): Assignments => {
@@ -46,21 +61,17 @@ const keepingApiOption = (values: Assignments, facts: HostFacts): Assignments =>
 
 /**
  * Returns the edit that changes variables in each file that sets them.
- * A variable that no file sets is added to the host's main file, `facts.file`.
+ * A variable that no file sets is added to the host's main file, `facts.file`, or if it is the password, to `passwordFile`.
  */
 export const assignVariables =
   (values: Assignments): SettingsEdit =>
   (facts, file) => {
     if (file.content === null) return null;
-    let text = file.content.reveal();
+    let text = withoutSkippedLines(facts, file, file.content.reveal(), values);
     for (const [name, value] of keepingApiOption(values, facts))
       text = assign(facts, file, text, name, value);
     return text;
   };
-
-/** Returns the variable that a host's unit passes to `--password`, if it does. */
-export const passwordOptionVariable = (facts: HostFacts): string | undefined =>
-  analyzeStartup(facts).options.findLast(({ option }) => option === 'password')?.valueFrom;
 
 /**
  * Returns the edit that sets the password, or removes it if that is null.
@@ -69,7 +80,7 @@ export const passwordOptionVariable = (facts: HostFacts): string | undefined =>
 export const assignPassword =
   (password: Secret | null): SettingsEdit =>
   (facts, file) => {
-    const variable = passwordOptionVariable(facts) ?? 'WEAVE_PASSWORD';
+    const variable = passwordVariable(facts);
     const setVariable = assignVariables(new Map([[variable, password?.reveal() ?? null]]));
     let text = setVariable(facts, file);
     // An option inside a variable, as in PEERS="--password old 10.0.0.1", could override the new password. Remove it.

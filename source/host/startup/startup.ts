@@ -157,3 +157,11 @@ export const passedVariables = (facts: HostFacts): PassedVariables => {
     ),
   };
 };
+
+/** Returns the variable that a host's unit passes to `--password`, if it does. */
+export const passwordOptionVariable = (facts: HostFacts): string | undefined =>
+  analyzeStartup(facts).options.findLast(({ option }) => option === 'password')?.valueFrom;
+
+/** Returns the variable from which weave on a host gets its password, or would. */
+export const passwordVariable = (facts: HostFacts): string =>
+  passwordOptionVariable(facts) ?? 'WEAVE_PASSWORD';

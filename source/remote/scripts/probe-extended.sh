@@ -101,4 +101,5 @@ emit_docker_update() {
 . ./probe/sockets.sh
 . ./probe/ready.sh
 . ./probe/placement.sh
+. ./probe/copies.sh
 . ./probe.sh

@@ -186,6 +186,7 @@ emit_changes() {
   text=$($sudo tail -c 1048576 -- "$file") || { emit_unknown change unreadable "$file"; return; }
   text=$(printf '%s\n' "$text" | awk "$changes_awk")
   if [ -n "$text" ]; then emit change "$text"; fi
+  case $text in *' remove-peer '* | *' reclaim-peer '* | *' replace-'*) emit_passwords_of_backups ;; esac
 }
 
 # Prints the time of the host. It pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops

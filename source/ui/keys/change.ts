@@ -18,6 +18,7 @@ import { hostsToRemove, movesDuring, wayBackOf } from '../../change/history/next
 import type { Arguments } from '../../change/params.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import { movePeer } from '../../change/procedures/move.ts';
+import { setPassword } from '../../change/procedures/password.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import { trafficOf } from '../../change/steps/step.ts';
@@ -380,6 +381,9 @@ export const changeKeys: readonly KeyBinding[] = [
   panelActionKey('cancel', 'esc', 'cancel a plan', cancelPlan),
   panelActionKey('close', 'enter', 'back to the dashboard, after the end', runUpdate(goHomeAfterChange)),
   panelActionKey('remove-dead', 'D', 'after the end: remove a host that has died', removeDeadHost),
+  panelActionKey('password', 'E', 'after a removal: change the password', (ui) =>
+    openNextPlan(ui, () => ({ kind: setPassword.kind, target: null })),
+  ),
   panelActionKey('move', 'M', 'move a host that has come back with a new address', moveHost),
   panelActionKey('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];

@@ -80,7 +80,7 @@ it.each<[string, Given, string]>([
   const atEnd = stepOf(changeOf('remove-peer', five, 'h3'), 'summary', saved).saveState?.(
     world({ hosts: { h1 } }),
   );
-  expect(describeAftermath({ ...saved, ...atEnd })).toBe(
+  expect(describeAftermath({ ...saved, ...atEnd }, host('h3'))).toBe(
     `${expected}etcd3 (10.47.200.3/12) can start on another host now.`,
   );
 });

@@ -50,6 +50,16 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     make: onH2('readable backup'),
     row: ['password-readable: chmod 600 /etc/sysconfig/weave.weave-console-old'],
   },
+  'a removal from a cluster with a password': {
+    make: async (testbed, site) => {
+      for (const machine of testbed.peers)
+        edit(machine, (text) => `${text}WEAVE_PASSWORD=typed-in-by-hand\n`);
+      await Promise.all(testbed.peers.map(restart));
+      await new Promise<void>((resolve) => testbed.world.after(60_000, resolve));
+      await runPlan(site, (await openPlan(site, changeByCommand(site, 'remove h3'))) as Plan);
+    },
+    row: ['password-outside: password'],
+  },
   'a VXLAN link that is down': {
     make: on('h2', defect('VXLAN link down'), ({ host, world }) =>
       Object.assign(host, { vxlanBlockedAt: world.now }),

@@ -95,6 +95,23 @@ describe.each(['/usr/bin/awk', '/usr/bin/busybox'].filter(existsSync))(
       ['PEERS=a\nWEAVE_MTU=1350 # VPN\n', 'trailing-comment 2 WEAVE_MTU'],
       ['PEERS=a\nWEAVE_PASSWORD="x" # new\n', 'trailing-comment 2 WEAVE_PASSWORD'],
       ['PEERS=a\nWEAVE_PASSWORD="x # y"\nTOKEN=x#y\n', ''],
+      ['PEERS=a\nexport WEAVE_PASSWORD=x\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\ndeclare -x WEAVE_MTU="1300"\n', 'skipped 2 WEAVE_MTU'],
+      ['PEERS=a\nsetenv WEAVE_PORT 7000\n', 'skipped 2 WEAVE_PORT'],
+      ['PEERS=a\nWEAVE_PASSWORD: x\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\nPEERS+=" b"\n', 'skipped 2 PEERS'],
+      ['PEERS=a\n"WEAVE_PASSWORD=x"\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\nEnvironment="WEAVE_PASSWORD=x"\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\nweave_password=x\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\n\xc2\xa0WEAVE_PASSWORD=x\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\nRACK=7 WEAVE_PASSWORD=x\n', 'skipped 2 WEAVE_PASSWORD'],
+      ['PEERS=a\nRACK="7\nWEAVE_PASSWORD=x\n', 'skipped 3 WEAVE_PASSWORD'],
+      ['PEERS=a\nRACK=7\\\nWEAVE_PASSWORD=x\n', 'skipped 3 WEAVE_PASSWORD'],
+      ['PEERS=a\nWEAVE_MTU=1300\nexport WEAVE_MTU=1200\n', 'skipped 3 WEAVE_MTU'],
+      ['PEERS=a\nWEAVE_MTU=1300\nexport WEAVE_MTU="1300"\nexport PEERS WEAVE_MTU\n', ''],
+      ['PEERS=a\n#export WEAVE_MTU=1\nexport EDITOR=ed\nunset WEAVE_MTU\n WEAVE_DEBUG = 1\n', ''],
+      ['PEERS=a\nWEAVE_DOCKER_ARGS=-e DOCKER_API_VERSION=1.44\nB="env WEAVE_MTU=1"\n', ''],
+      ['PEERS=a\nWEAVE_DOCKER_ARGS="-e A=1 \\\n  -e DOCKER_API_VERSION=1.44"\n', ''],
       ['PEERS=a\nSITE=K\xf6ln\n', 'not-utf-8 2 '],
     ])('%j: %s', (text, flaws) => {
       const { file } = read({ awk: `exec ${program.replace('busybox', 'busybox awk')} "$@"` }, text);
@@ -105,6 +122,22 @@ describe.each(['/usr/bin/awk', '/usr/bin/busybox'].filter(existsSync))(
     });
   },
 );
+
+it.each([
+  ['no section', 'Environment=WEAVE_PASSWORD=x\n', 1],
+  ['the wrong section', '[Install]\nEnvironment="WEAVE_PASSWORD=x"\n', 2],
+  ['no directive', '[Service]\nWEAVE_PASSWORD=x\n', 2],
+  ['a mistyped directive', '[Service]\nEnviroment=WEAVE_PASSWORD=x\n', 2],
+  [
+    'nothing wrong',
+    '[Unit]\nDescription=WEAVE_MTU=1\n[Service]\nEnvironment = WEAVE_PASSWORD=x\n',
+    undefined,
+  ],
+])('finds the setting that systemd skips in a unit with %s', (_, unit, line) => {
+  expect(read({}, undefined, unit).setup?.skippedLines).toEqual(
+    line && [{ path: expect.stringMatching(/\/unit$/), line, variable: 'WEAVE_PASSWORD' }],
+  );
+});
 
 it.each([
   ['PEERS', 'PEERS="a"  # rack 3\n', /takes as part of the value of PEERS\..*a line of its own/],

@@ -5,13 +5,8 @@ import { containerLaunch } from '../../../cluster/adoption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import {
-  assignPassword,
-  factsAfterEdit,
-  nextPassword,
-  passwordOptionVariable,
-} from '../../../host/startup/settings-edit.ts';
-import { launchOption } from '../../../host/startup/startup.ts';
+import { assignPassword, factsAfterEdit, nextPassword } from '../../../host/startup/settings-edit.ts';
+import { launchOption, passwordOptionVariable } from '../../../host/startup/startup.ts';
 import type { Connection } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, check, checkOn, mandatoryCheckOn, readsOn } from '../check.ts';
 import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';

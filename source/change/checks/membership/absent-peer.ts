@@ -7,6 +7,7 @@ import { unitName } from '../../../remote/unit.ts';
 import { type CheckContext, isOnlyPlanned } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { block, type CheckIssue, withCommands } from '../result.ts';
+import { adviceIfExpelled, adviseExpulsion, isExpelled } from './expulsion.ts';
 
 // What a check advises about a peer that it needs, and that is not there.
 
@@ -21,6 +22,16 @@ export const adviceIfSeen = ({ view }: CheckContext, id: HostAddress): Message |
   const seenBy = view.peers.find((peer) => peer.id === id)?.seenBy ?? [];
   if (seenBy.length === 0) return null;
   return msg`${hostsWithVerb(seenBy, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
+};
+
+/** The same for a change that may be meant to shut the host out. A plan then also says how to expel it. */
+export const adviceOrExpulsion = (context: CheckContext, id: HostAddress): Message | null => {
+  const advice = adviceIfSeen(context, id);
+  if (!isOnlyPlanned(context)) return advice;
+  if (advice === null) return adviceIfExpelled(context, id);
+  return isExpelled(context, id)
+    ? adviseExpulsion(context, id)
+    : msg`${advice} ${adviseExpulsion(context, id)}`;
 };
 
 /**

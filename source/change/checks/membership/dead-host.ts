@@ -23,6 +23,7 @@ import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../r
 import { type CheckIssue, inconclusive, unreadResult, warn, warnUnless, wrongChange } from '../result.ts';
 import { symptomId } from '../symptoms.ts';
 import { findDeadPeerName, findUnidentifiedOwners, nameToRemove, peerNameUnused } from './dead-peer-name.ts';
+import { adviseExpulsion, isExpelled } from './expulsion.ts';
 
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
 // `weave rmpeer`. Weave also runs that for a living peer, whose addresses then have two owners for good. So nearly all
@@ -60,6 +61,10 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
   return `${goOn} To keep it, give this change up (g).`;
 };
 
+/** Whether a host answers SSH, and refuses us or is no longer the one that we know. */
+const isLockedOut = (context: CheckContext, id: HostAddress): boolean =>
+  ['auth', 'host-key'].includes(lookUpHost(context, id).problem?.kind ?? '');
+
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
 const hostShowsNoLife = (id: HostAddress): Check =>
   mandatoryCheckOn([id], 'dead', msg`Nothing shows that weave runs on ${hostRef(id)}`, (context) => {
@@ -78,7 +83,10 @@ const hostShowsNoLife = (id: HostAddress): Check =>
     if (pollFailure === null) return noAnswerIssue(context, id);
 
     // The poll has failed, so go by what SSH shows of the host.
+    if (isExpelled(context, id)) return null;
     const life = assessLiveness(lookUpHost(context, id));
+    if (life.state === 'unknown' && isLockedOut(context, id))
+      return { ...inconclusive(life.why), details: [adviseExpulsion(context, id)] };
     return livenessIssue(id, life, msg`Weave still runs on ${hostRef(id)}. ${advice}`);
   });
 
@@ -91,7 +99,7 @@ const SEEN_STOPPED = 'you switched it off, or saw on its own screen that weave i
 /** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
 export const warnIfSshRefused = (id: HostAddress): Check =>
   checkOn([id], 'refused', msg`${hostRef(id)} does not refuse SSH`, (context) => {
-    if (!refusesSsh(context, id)) return null;
+    if (!refusesSsh(context, id) || isExpelled(context, id)) return null;
     return warnUnless(
       SEEN_STOPPED,
       msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it.`,
@@ -122,6 +130,12 @@ const findPeerBesides = (
   return reports.flatMap(({ report }) => report.peers).find(({ name }) => !knownNames.includes(name));
 };
 
+/** Adds the way to expel a host that the others see, in the plan of its removal, if nobody can log in there. */
+const orExpulsion = (context: CheckContext, id: HostAddress, seen: Message): Message =>
+  isOnlyPlanned(context) && lookUpHost(context, id).problem
+    ? msg`${seen} ${adviseExpulsion(context, id)}`
+    : seen;
+
 /** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
 export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
@@ -133,7 +147,8 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
         deadName.kind === 'known' && (!deadName.evidence || isProof(deadName.evidence) || isIp(id));
       if (unidentifiedPeer && !wouldRecognizeHost) {
         const advice = 'If so, it is alive: fix SSH first.';
-        return msg`The others see ${formatPeerRef(unidentifiedPeer)}, which may be ${hostRef(id)}. ${advice}`;
+        const seen = msg`The others see ${formatPeerRef(unidentifiedPeer)}, which may be ${hostRef(id)}. ${advice}`;
+        return orExpulsion(context, id, seen);
       }
 
       if (deadName.kind !== 'known') return null;
@@ -142,7 +157,8 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
       if (namesake) return msg`${hostRef(namesake.id)} itself has the peer name ${name}, so it is alive.`;
       const seeing = reportsSeeingPeer(reports, name);
       if (seeing.length === 0) return null;
-      return msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}: it is alive, or has only just died. Wait a minute.`;
+      const seen = msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}: it is alive, or has only just died. Wait a minute.`;
+      return orExpulsion(context, id, seen);
     }),
   );
 

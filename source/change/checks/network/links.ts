@@ -34,7 +34,7 @@ import {
   removedPeerName,
   whyNotRead,
 } from '../host-lookup.ts';
-import { adviceIfSeen, describeMove, startFirst } from '../membership/absent-peer.ts';
+import { adviceOrExpulsion, describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
 import { mergeIssues } from '../merge-results.ts';
 import {
@@ -157,7 +157,7 @@ export const runsForHandover = (id: HostAddress): Check =>
     if (problem !== null) {
       const error = msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))}`;
       const ifDead = msg`${error} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
-      const ifSeen = adviceIfSeen(context, id);
+      const ifSeen = adviceOrExpulsion(context, id);
       // Apart from the advice, which names other hosts, the error counts as the same reason as that of other checks.
       const away = (because: Message) => ({ ...block(because), key: 'absent' });
       return describeMove(context, id) ?? (ifSeen ? mergeIssues([away(error), ifSeen]) : away(ifDead));

@@ -162,7 +162,10 @@ export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
  * since it may be the repair for settings with which weave can't start.
  */
 export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[] =>
-  checks.filter(({ id }) => !['settings-valid', 'ports-free', 'last-start', 'bridge-type'].includes(id));
+  checks.filter(
+    ({ id }) =>
+      !['settings-valid', 'ports-free', 'last-start', 'bridge-type', FILE_READ_CHECK[0]].includes(id),
+  );
 
 /**
  * Checks that the hosts allow a start of weave, for an upgrade: whether the installed version would start

@@ -12,7 +12,7 @@ import {
   whyNotRead,
   withoutLeftOutHosts,
 } from '../host-lookup.ts';
-import { adviceIfSeen, describeMove } from '../membership/absent-peer.ts';
+import { adviceOrExpulsion, describeMove } from '../membership/absent-peer.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { block, type CheckIssue, missingHosts } from '../result.ts';
 
@@ -48,7 +48,7 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
         const host = lookUpHost(context, id);
         if (host.problem === null) return issueIfNotRead(context, id);
         const error = msg`${hostRef(id)} doesn't answer: ${whyNotRead(host)}`;
-        const ifSeen = adviceIfSeen(context, id);
+        const ifSeen = adviceOrExpulsion(context, id);
         const ifGone = msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
         const reasons = ifSeen
           ? [error, msg`${consequence} ${ifSeen}`]

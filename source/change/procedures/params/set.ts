@@ -1,11 +1,15 @@
 import { consoleCommand, type Message, msg } from '../../../base/text/message.ts';
 import { redactLabelledSecrets } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
+import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { isHostSpecific } from '../../../host/files/host-specific-settings.ts';
+import { USUAL_VARIABLES } from '../../../host/files/redaction.ts';
+import { isHarmlessValue } from '../../../host/files/typed-values.ts';
 import type { Assignments } from '../../../host/startup/settings-edit.ts';
+import { passedVariables } from '../../../host/startup/startup.ts';
 import { SECRET_NAME } from '../../../weave/harmless-patterns.ts';
 import { type Rollout, refusedSettings, weaveSettings } from '../../../weave/settings.ts';
-import { defineParams, type ParamsSpec } from '../../params.ts';
+import { type Arguments, defineParams, type ParamsSpec, type StoredParams } from '../../params.ts';
 
 // Parses the arguments of `set`, as in `set WEAVE_MTU=1376 --unset WEAVE_NO_FASTDP`, from the command line or from a
 // line typed in the console. It refuses what `set` must not change, and chooses how the peers restart (the "rollout").
@@ -157,9 +161,26 @@ const splitTypedSettings = (line: string): readonly string[] => {
 const effectiveSettingNames = (): readonly string[] =>
   [...weaveSettings].filter(([, { isIgnored }]) => !isIgnored).map(([name]) => name);
 
+/**
+ * Refuses a value that is not known to be harmless. `parse` can't: it also reads lock records, and a change that has
+ * such a value must still be resumed. A host's unit tells which further variables are harmless.
+ */
+function resolveHarmless(args: Arguments, view: ClusterView): StoredParams {
+  const stored = commandLineParams.resolveFromView?.(args, view) ?? { saved: {} };
+  const units = view.peers.flatMap(({ host }) => host.lastReading?.facts ?? []).map(passedVariables);
+  for (const [name, value] of commandLineParams.restore(stored)?.values ?? []) {
+    if ([USUAL_VARIABLES, ...units].some((passed) => isHarmlessValue(name, value ?? '', passed))) continue;
+    throw refuse(
+      msg`The value of ${name} is not known to be harmless, and set writes its values into the plan, the log and the lock. Edit the file of one host, copy it with ${consoleCommand('sync', 'HOST')}, and restart the peers.`,
+    );
+  }
+  return stored;
+}
+
 /** The parameters of `set`. */
 export const setParams: ParamsSpec<SettingsChange> = {
   ...commandLineParams,
+  resolve: (args, { view }) => resolveHarmless(args, view),
   prompt: {
     about: () => [
       'Change settings of weave on all peers. Type NAME=VALUE for each, or --unset NAME.',

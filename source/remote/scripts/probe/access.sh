@@ -39,6 +39,25 @@ emit_origins() {
   [ $# = 0 ] || $sudo $timeout stat -c '%i %Z %z %n' -- "$@" | awk -v root="$root" "$origins_awk"
 }
 
+# Prints `UNIT FILE` for each other service that has one of the environment files in `EnvironmentFile=`.
+emit_other_readers() {
+  [ -n "$env_files" ] || return 0
+  find_unit_dirs
+  set +f; set --
+  for dir in $unit_dirs; do [ ! -d "$dir" ] || set -- "$@" "$dir"/*.service "$dir"/*.service.d/*.conf; done
+  set -f
+  # The pattern of a folder without such files stays as it is, and grep passes over that.
+  found=$($timeout grep -s '^[[:space:]]*EnvironmentFile[[:space:]]*=' /dev/null "$@" |
+    FILES=$nl$env_files awk -v root="$root" -v own="$unit" '{
+      reader = path = $0
+      sub(/(\.d\/[^\/]*)?:[ \t]*EnvironmentFile.*/, "", reader); sub(/.*\//, "", reader)
+      sub(/^[^=]*=[ \t]*-?/, "", path); sub(/[ \t\r]+$/, "", path)
+      if (index(path, root) != 1) path = root path
+      if (reader != own && index(ENVIRON["FILES"], "\n" path "\n")) print reader, path
+    }')
+  if [ -n "$found" ]; then emit file-reader "$found"; fi
+}
+
 # Prints the environment files, and the backups with a password, that accounts other than root can read.
 emit_open_files() {
   case $config$nl in *WEAVE_PASSWORD=[!"$nl"]*) ;; *) [ -n "$password" ] || return 0 ;; esac
@@ -59,6 +78,26 @@ emit_open_files() {
     esac
   done
   unset IFS
+}
+
+# Prints `ID same` or `ID other` for each change that has left a backup of the file with the password: whether that has
+# the password with which weave runs. So a change of the password by hand shows, and nothing derived from it is stored.
+emit_passwords_of_backups() {
+  # A short password may be an ordinary word of any backup.
+  case $password in ????????*) ;; *) return 0 ;; esac
+  contains "$config$nl" "${nl}WEAVE_PASSWORD=$password$nl" || return 0
+  list_backups
+  [ -n "$backups" ] || return 0
+  IFS=$nl
+  set -- $env_files $backups
+  unset IFS
+  # The password goes through a pipe, since other users can see arguments.
+  counts=$(printf '%s\n' "$password" | $sudo $timeout grep -csF -f - -- "$@" | awk '{
+    has = $0 !~ /:0$/; sub(/:[0-9]+$/, ""); sub(/\/[.]old[.]/, "/")
+    if (!match($0, /[.]weave-console-[^\/]*$/)) { if (has) is_current[$0] = 1 }
+    else if (substr($0, 1, RSTART - 1) in is_current) print substr($0, RSTART + 15), (has ? "same" : "other")
+  }')
+  if [ -n "$counts" ]; then emit change-password "$counts"; fi
 }
 
 # Prints the files that systemd may not use because of their SELinux label: that of /tmp or of a home, which mv keeps.

@@ -15,7 +15,7 @@
 # Input:  the file.
 # Output: `peers LIST`
 #         `flaw KIND LINE NAME` where systemd may not read what the author meant. KIND is byte-order-mark,
-#         continued-comment, trailing-comment (the value is shown without it) or not-utf-8 (without NAME).
+#         continued-comment, trailing-comment (the value is shown without it), not-utf-8 (without NAME) or skipped.
 #         `secret NAME VALUE` for each removed value, as systemd passes it on. The shell replaces it by a digest.
 #         `= environment LINE` for each line of the remaining text.
 
@@ -31,6 +31,8 @@
 #   flaw_of[NAME]      the `key_flaw` of each variable
 #   comment_row[NAME]  the line of its assignment if that has a trailing comment, or 0
 #   secret[NAME]       what was removed from its value; names[1..count] has the order
+#   taken[NAME]        its value, as systemd passes it on
+#   kind_of_row[LINE]  comment, assignment (its first line) or value (its further lines); empty if systemd skips it
 # The parser's `state` is one of:
 #   prekey, key            before and in the name
 #   prevalue, value        before and in an unquoted part of the value
@@ -65,12 +67,46 @@ function note_assignment(name, removed) {
   secret[name] = removed
 }
 
+# Notes the lines of the current assignment if systemd takes it, and it means no other variable than its own.
+function note_rows(  at_row) {
+  if (key !~ /^[A-Za-z_][A-Za-z0-9_]*$/ || key == "Environment") return
+  if (key != toupper(key) && toupper(key) ~ /^WEAVE_/ && !contains(used, toupper(key))) return
+  taken[key] = value
+  kind_of_row[first_row] = "assignment"
+  for (at_row = first_row + 1; at_row <= last_row; at_row++) kind_of_row[at_row] = "value"
+}
+
+# Prints the flaw of a line that names a variable of weave, unless systemd passes that on as the line says.
+function judge_row(at_row,  text, name) {
+  text = rows[at_row]
+  if (kind_of_row[at_row] == "comment") return
+  if (kind_of_row[at_row] == "") name = named_setting(text, "^[\"\047]?([ \t]*[+?]?[=:]|[ \t]+[^ \t\r])", used)
+  else {
+    # Within a value, a setting was swallowed. Quotes, comments and options such as `-e` have theirs on purpose.
+    if (kind_of_row[at_row] == "assignment") sub(/^[^=]*=/, "", text)
+    text = " " text
+    gsub(/"[^"]*"|\047[^\047]*\047|[ \t]#.*|[ \t"\047]-[-a-z]+[ \t=]+[^ \t]+/, " ", text)
+    name = named_setting(text, "^=", used)
+  }
+  if (name == "") return
+  text = trim_end(after_name)
+  # `export A B` sets nothing, and a second line with the same value loses nothing.
+  if (name in taken) {
+    if (!sub(/^[^=:]*[=:][ \t]*/, "", text)) return
+    gsub(/^["\047]|["\047]?\r?$/, "", text)
+    if (text == taken[name]) return
+  }
+  print "flaw skipped " at_row " " name
+}
+
 # Ends the current assignment, and adds what may be shown of it to `shown`.
 function end_assignment(  name, shown_value, removed) {
   key = trim_end(key)
   # Blanks at the end count only if they are quoted or escaped.
   value = substr(value, 1, quoted_length) trim_end(substr(value, quoted_length + 1))
   if (!is_utf8(key "=" value)) print "flaw not-utf-8 " first_row
+
+  note_rows()
 
   # Replace a name that may itself be a secret.
   name = toupper(key)
@@ -101,6 +137,7 @@ function end_assignment(  name, shown_value, removed) {
 function read_before_key(ch) {
   if (ch == "#" || ch == ";") {
     shown = shown ch
+    kind_of_row[row] = "comment"
     state = "comment"
   } else if (is_newline(ch)) {
     shown = shown ch
@@ -174,11 +211,12 @@ function track_line(ch) {
   if (ch == "\n" && is_comment_escape) line_flaw = "continued-comment " row
   else if (is_newline(ch)) line_flaw = ""
   is_comment_escape = state == "comment" && ch == "\\" && !is_comment_escape
+  last_row = row
   if (ch == "\n") row++
 }
 
 # Collect the whole file: a value may span lines.
-{ text = text $0 "\n" }
+{ text = text $0 "\n"; rows[NR] = $0 }
 
 # Run systemd's state machine, a character at a time.
 END {
@@ -207,6 +245,7 @@ END {
   for (variable in peers) print "peers " peers[variable]
   for (variable in flaw_of) if (flaw_of[variable] != "") print "flaw " flaw_of[variable] " " variable
   for (variable in comment_row) if (comment_row[variable]) print "flaw trailing-comment " comment_row[variable] " " variable
+  for (i = 1; i <= NR; i++) judge_row(i)
   for (i = 1; i <= count; i++) if (secret[names[i]] != "") print "secret " names[i] " " secret[names[i]]
   sub(/\n+$/, "", shown)
   n = split(shown, line, "\n")

@@ -121,19 +121,21 @@ emit_for_change() {
   emit_unit_files
   emit_backups
   emit_origins
+  emit_other_readers
   emit_wrong_labels
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi
   if wants ssh; then emit_ssh_connection; fi
   if wants applications; then emit_applications; fi
   if wants sockets; then emit_sockets; fi
+  if wants copies; then emit_password_copies; fi
   if wants placement; then emit_placements; fi
   if [ -n "$will_start" ]; then emit_images; fi
   emit_write_trials
   emit_protected_files
   if wants starts || wants upgrade; then emit_iptables; fi
   if wants starts && ! reuse openvswitch "$daemon_stamp"; then emit_openvswitch; emit_stamp openvswitch "$daemon_stamp"; fi
-  # These two are in probe-extended.sh, as are emit_applications, emit_sockets and emit_placements.
+  # These two are in probe-extended.sh, as are emit_applications, emit_sockets, emit_placements and emit_password_copies.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi
   # Test whether each HOST resolves and accepts a connection on PORT, 16 hosts at a time.

@@ -34,6 +34,22 @@ function is_list(name, value, is_passed) {
 # base64 that ends in `=`.
 function is_common_name(name) { return has_common_words(tolower(name)) || is_shown_variable(toupper(name)) }
 
+# Returns the first variable of weave that a text means to set, or nothing, and sets `after_name` to the rest of the
+# text. `sign` matches what follows such a name, and `own` lists further variables, each after a blank.
+function named_setting(text, sign, own,  word, name, before) {
+  while (match(text, /[A-Za-z_][A-Za-z0-9_]*/)) {
+    word = substr(text, RSTART, RLENGTH)
+    before = substr(text, 1, RSTART - 1)
+    after_name = text = substr(text, RSTART + RLENGTH)
+    name = toupper(word)
+    if (before ~ /[-$\/.{]$/ || text !~ sign) continue
+    if (index(own " ", " " word " ")) return word
+    # Names are case-sensitive, so `weave_password` sets nothing.
+    if ((word == name || name ~ /^WEAVE_/) && name != "WEAVE" && is_read_by_weave(name) && is_common_name(name)) return name
+  }
+  return ""
+}
+
 # Returns a stable pseudonym for a name, from a salted checksum.
 function name_alias(name,  at, sum, printable, salted, code) {
   # awk has no ord(), so a character's code is its position in this string of all printable ones.

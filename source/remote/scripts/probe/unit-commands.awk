@@ -7,6 +7,7 @@
 #   expects_program  whether the next word stands where the name of a program does
 #   verb             the subcommand of weave that is being read, such as "launch"; "comment" after a `#`; or empty
 #   open_option      the option whose value the next word may be, such as "--port"; or empty
+#   in_shell         whether a shell runs the line
 # They leave these results for unit.awk:
 #   controls_weave   whether the line runs weave, or a command such as `docker stop`
 #   launches_weave   whether any line so far runs `weave launch`
@@ -46,7 +47,8 @@ function redact_launch_argument(word, previous,  option, name) {
   }
   # Case 3: the word is an option, either `--name=value` or a lone `--name`.
   name = before_equals(word)
-  if (name != word) return option_name(name) "=" option_value(name, substr(word, length(name) + 2))
+  # Within a word, systemd expands only `${NAME}`.
+  if (name != word) return option_name(name) "=" option_value(name, substr(word, length(name) + 2), !in_shell && word !~ /[$][{]/)
   if (is_unknown_option(word) || takes_value(word)) open_option = word
   return option_name(word)
 }
@@ -119,6 +121,7 @@ function redact_commands(text, syntax,  words, n, at, out, word, script) {
     for (at = 4; at <= n; at++) hide(words[at])
     return words[1] " -c \047" redact_commands(script, "sh") "\047"
   }
+  in_shell = syntax == "sh"
   begin_command()
   for (at = 1; at <= n; at++) {
     word = words[at]

@@ -48,11 +48,11 @@ function shown_argument(word, kind, is_harmless) {
   return word
 }
 
-# Returns what may be shown of the value of an option of `weave launch`.
-function option_value(option, word) {
+# Returns what may be shown of the value of an option of `weave launch`. `is_literal`: nobody expands its `$`.
+function option_value(option, word, is_literal) {
   if (!is_unknown_option(option)) return shown_argument(word, "value", is_safe_value(option, word))
   # The option may take a secret. Show only a variable's name, and report a literal password for its digest.
-  if (word == "" || is_variable(word)) {
+  if (word == "" || (is_variable(word) && !is_literal)) {
     note_variables(word, "")
     return word
   }

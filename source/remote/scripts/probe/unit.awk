@@ -16,6 +16,7 @@
 #           = unit-source PATH            the file of the lines that follow
 #           = unit-line NUMBER KEY=VALUE  a directive. A line of a script has the key `Script` if it controls weave, or
 #                                         `ScriptSets` and no value if it only may set an argument of `weave launch`.
+#           = unit-skipped NUMBER NAME PATH  a line that names a variable of weave, and that systemd doesn't take
 #         For unit.sh, which runs this program:
 #           launches SCRIPT    the weave script that the unit launches
 #           program PATH       if it launches none: each other program that it runs
@@ -89,6 +90,12 @@ function keep(key, value) {
   }
   sub(/^[ \t]+/, "", line)
   sub(/[ \t]+$/, "", line)
+}
+
+# Only a directive for commands or variables can set a variable, and only in its section.
+!in_script && section line !~ /^\[Service\](Exec[A-Za-z]+|(Unset)?Environment)[ \t]*=|^\[Unit\](Description|Documentation|Condition|Assert)/ {
+  skipped = named_setting(line, "^[ \t]*=", "")
+  if (skipped != "") print "= unit-skipped " first_row " " skipped " " source
 }
 
 # Keep all lines of scripts, and the directives that say how weave starts. Add the other directives to `rest`.

@@ -83,6 +83,7 @@ it('notes what nobody can read later', () => {
   expect(saved).toEqual({
     away: [],
     refused: [],
+    'dead-host-unread': ['yes'],
     list: [host('h1'), host('h2')],
     name: [NAME],
     nickname: ['h5'],

@@ -277,6 +277,39 @@ function tracedNames(folder: string): Changes['reports'] {
   return Object.fromEntries(five.map((name) => [name, reports[host(name)] ?? null]));
 }
 
+describe('a linked peer to which nobody can log in', () => {
+  const route = `ip route add unreachable ${host('h3')}`;
+  const refusal = (kind: 'remove-peer' | 'reclaim-peer', cutOn: readonly string[], isSeen: boolean) => {
+    const why = { kind: 'auth', layer: 'ssh', text: 'login refused' } as const;
+    const cut = cutOn.map((name) => [name, { ...sixLines[name], nullRoutes: [host('h3')] }]);
+    const context = removing({
+      reports: {
+        ...(!isSeen && Object.fromEntries(rest.map((name) => [name, blindTo('h3')]))),
+        h3: 'timeout',
+      },
+      hosts: { ...Object.fromEntries(cut), h3: { ...notInspected('h3'), why } },
+    });
+    return runPreconditions(stepOf(changeOf(kind, six, 'h3'), 'preflight'), context)
+      .filter(({ check, level }) => ['dead', 'unseen', 'runs'].includes(check) && level !== 'pass')
+      .flatMap(({ because, details = [] }) => [because, ...details].map((text) => render(text)))
+      .join(' ');
+  };
+
+  it.each([
+    ['remove gives the way', 'remove-peer', [], true, route],
+    ['remove-dead gives the way', 'reclaim-peer', [], true, route],
+    ['its links must end first', 'reclaim-peer', rest, true, 'Wait a minute'],
+    ['remove leads on after the cut', 'remove-peer', rest, false, 'weave-console remove-dead'],
+    ['one peer without the route is too many', 'reclaim-peer', rest.slice(1), false, route],
+  ] as const)('%s', (_, kind, cutOn, isSeen, expected) => {
+    expect(refusal(kind, cutOn, isSeen)).toContain(expected);
+  });
+
+  it('counts as dead once all peers have cut it off', () => {
+    expect(refusal('reclaim-peer', rest, false)).toBe('');
+  });
+});
+
 it('gives the error of a living host without SSH once', () => {
   const context = worldAt('18-golden-add/0-before')({
     hosts: { h5: notInspected('h5') },

@@ -7,9 +7,10 @@ import { restartParams } from '../../../../source/change/procedures/params/resta
 import { setParams } from '../../../../source/change/procedures/params/set.ts';
 import { boundedNotes } from '../../../../source/lock/record.ts';
 import { nearestSetting } from '../../../../source/weave/settings.ts';
+import { worldOf } from '../../../support/cluster/world.ts';
 import { passwords } from '../../../support/plans/steps.ts';
 
-const lookups = { passwords } as Lookups;
+const lookups = { passwords, view: worldOf({}).view } as Lookups;
 const set = (args: Arguments) => {
   const { saved } = setParams.resolve(args, lookups) as StoredParams;
   return setParams.restore({ saved: boundedNotes(saved) });
@@ -32,9 +33,19 @@ describe('the arguments of set', () => {
     ['the datapath', ['WEAVE_NO_FASTDP=1', 'WEAVE_DEBUG=1'], 'reboot'],
   ])('know what %s needs', (_, settings, rollout) => expect(set({ settings })?.rollout).toBe(rollout));
 
+  it.each([
+    'WEAVE_DOCKER_ARGS=-e GOGC=50',
+    'WEAVE_DOCKER_ARGS=-e DOCKER_API_VERSION --restart=always',
+    'WEAVE_DOCKER_ARGS=--memory 1g -v /etc/acme:/etc/acme:ro',
+    'DOCKER_CLIENT_ARGS=-H unix:///var/run/docker.sock',
+    'HTTP_PROXY=http://proxy.acme.example:3128',
+    'DOCKER_BRIDGE=acme0',
+  ])('take %s as harmless', (setting) => expect(set({ settings: [setting] })?.values.size).toBe(1));
+
   it('keep a value with quotes through the lock record, and take an assignment after --unset', () => {
     const value = `a "b" 'c' $d \`e\` \\ =ü`;
-    expect(set({ unset: ['WEAVE_DEBUG', `NOTE=${value}`] })?.values).toEqual(
+    const saved = { 'arg:settings': [], 'arg:unset': ['WEAVE_DEBUG', `NOTE=${value}`] };
+    expect(setParams.restore({ saved: boundedNotes(saved) })?.values).toEqual(
       new Map([
         ['WEAVE_DEBUG', null],
         ['NOTE', value],
@@ -61,6 +72,21 @@ describe('the arguments of set', () => {
       'may hold a secret',
     ],
     ['an account in a URL', { settings: ['HTTP_PROXY=http://me:hunter2@proxy'] }, 'may hold a secret'],
+    [
+      'a token for Docker',
+      { settings: ['WEAVE_DOCKER_ARGS=-e API_TOKEN=hunter2'] },
+      'not known to be harmless',
+    ],
+    [
+      'a token of usual words',
+      { settings: ['WEAVE_DOCKER_ARGS=--env=TOKEN=weave'] },
+      'not known to be harmless',
+    ],
+    ['a value under any name', { settings: ['WEAVE_DOCKER_ARGS=-eDB=hunter2'] }, 'not known to be harmless'],
+    ['a label', { settings: ['WEAVE_DOCKER_ARGS=--label a=hunter2'] }, 'not known to be harmless'],
+    ['a variable of the site', { settings: ['DB=hunter2'] }, 'not known to be harmless'],
+    ['a path in a URL', { settings: ['HOOK=https://example.com/hunter2'] }, 'not known to be harmless'],
+    ['a value after --unset', { unset: ['A', 'DB=$hunter2'] }, 'not known to be harmless'],
     ['PEERS', { settings: ['PEERS=a b'] }, 'Use weave-console add (or remove, or replace)'],
     ['the range', { settings: ['IPALLOC_RANGE=10.1.0.0/16'] }, 'deletes its address data'],
     ['the version', { settings: ['WEAVE_VERSION=2.9.0'] }, 'Use weave-console upgrade'],

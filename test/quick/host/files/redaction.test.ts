@@ -21,6 +21,7 @@ describe('a unit', () => {
     'ExecStart=/bin/sh -c "/opt/bin/weave launch $PEERS && exec docker attach weave"',
     'Environment=LD_PRELOAD=/tmp/x.so "HOSTNAME_MATCH=a b"',
     'ExecStartPre=/usr/local/bin/weave launch --password $WEAVE_PASSWORD $PEERS',
+    'ExecStart=/bin/sh -c "weave launch --password=$KEY"',
     'PassEnvironment=WEAVE_PASSWORD',
     'PrivateTmp=yes',
     'ExecStart=/usr/bin/docker \\\n  attach weave',
@@ -55,6 +56,9 @@ describe('a unit', () => {
     ['ExecStart=/bin/true \\\n# hunter2\n  weave', 'ExecStart=/bin/true \\\n# (removed)\n  weave'],
     ['SetCredential=x:hunter2', 'SetCredential=(removed)'],
     ['Environment=WEAVE_PASSWORD=$hunter2', 'Environment=WEAVE_PASSWORD=(removed)'],
+    ['Environment="PEERS=--password $hunter2 a"', 'Environment="PEERS=--password (removed) a"'],
+    ['ExecStart=/weave launch --password=$hunter2 a', 'ExecStart=/weave launch --password=(removed) a'],
+    ['ExecStart=/weave launch --token=$hunter2', 'ExecStart=/weave launch --token (removed)'],
     ['# password: hunter2', '# (removed)'],
   ])('hides its secrets: %j', (text, shown) => {
     expect(shownLines(redactUnit(text)).join('\n')).toBe(shown);
@@ -79,6 +83,8 @@ describe('an environment file', () => {
     ['WEAVE_MTU=1350 # hunter2', 'WEAVE_MTU="(removed)"'],
     ['PEERS="a b" # hunter2', 'PEERS="a (removed)"'],
     ['PEERS="-password hunter2 a"', 'PEERS="-password (removed) a"'],
+    ['PEERS="--password $hunter2 a"', 'PEERS="--password (removed) a"'],
+    ['PEERS="--token=$hunter2 a"', 'PEERS="--token (removed)"'],
     ['WEAVE_TOKEN="\nhunter2\n"', 'WEAVE_TOKEN="(removed)\n\n"'],
     ['DOCKER_HOST=tcp://ann:hunter2@10.0.0.9:2375', 'DOCKER_HOST="(removed)"'],
     ['PEERS="-phunter2 b"', 'PEERS="(removed)"'],
