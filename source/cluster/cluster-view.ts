@@ -35,6 +35,8 @@ export type RunningChange = {
 
 /** The work of a change whose console is alive, as its lock record tells of it. */
 export type Maintenance = {
+  /** The id of its lock. */
+  readonly id: string;
   /** The change and how far it has come, in the words that its operator sees. `position` may be empty. */
   readonly title: string;
   readonly position: string;

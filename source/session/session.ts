@@ -261,10 +261,10 @@ export const openSession = (parts: SessionParts): Session => {
       // A change of this console polls and reads its hosts itself.
       if (!isNews || polling.isForChange()) return;
       if (over) {
-        const ids = [...hostsInMaintenance({ ...snapshot().view, maintenance: over })];
+        const ids = [...hostsInMaintenance({ ...snapshot().view, maintenance: over.work })];
         parts.retryNow(ids);
         polling.pollNow();
-        polling.readNow(news === 'ended' ? undefined : ids);
+        polling.readNow(over.isLast ? undefined : ids);
       }
       timer.rebuildSoon();
     },

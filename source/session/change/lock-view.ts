@@ -133,6 +133,7 @@ export function maintenanceOfRecord(record: LockRecord): Maintenance {
   // A dead peer has no turn, since no command reaches it.
   const named = changesMembers(runningChange(procedure, target)) ? addresses : [];
   return {
+    id: record.id,
     title: titleOfRecord(record, String),
     position: formatPosition(record),
     who,

@@ -44,18 +44,23 @@ export function createMaintenanceTracker(clock: Clock) {
       return { ...latest, hosts: allHostsOf(works), edits: works.some(({ edits }) => edits) };
     },
     /** Takes the news of a reading of the lock. Returns whether it is news, and the turn that it has ended, if any. */
-    set: (news: MaintenanceNews): { readonly isNews: boolean; readonly over?: Maintenance } => {
+    set: (news: MaintenanceNews): { readonly isNews: boolean; readonly over?: Ended } => {
       const [before, at] = [running, clock.now()];
       if (news === 'unknown' && at - confirmedAt < maxUnconfirmedTime) return { isNews: false };
       confirmedAt = at;
       running = typeof news === 'string' ? undefined : news;
       const isNews = JSON.stringify(running) !== JSON.stringify(before);
-      if (news === 'abandoned' || news === 'unknown') ended = [];
-      else if (before && `${before.hosts}` !== `${running?.hosts}`) {
-        ended = [...ended, { work: before, at, isLast: running === undefined }];
-        return { isNews, over: before };
+      if (news === 'abandoned' || news === 'unknown') {
+        ended = [];
+        return { isNews };
       }
-      return { isNews };
+      // The next change may follow before the lock was seen free.
+      const isLast = before?.id !== running?.id;
+      if (!before || (!isLast && `${before.hosts}` === `${running?.hosts}`)) return { isNews };
+      // Its last steps may have edited files since the lock was read.
+      const over = { work: { ...before, edits: before.edits || isLast }, at, isLast };
+      ended = [...ended, over];
+      return { isNews, over };
     },
   };
 }
