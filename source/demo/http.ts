@@ -4,7 +4,7 @@ import { DNS_NAMES_TEMPLATE } from '../remote/containers.ts';
 import { PROJECTION } from '../remote/report.ts';
 import { renderSummary, SUMMARY_TEMPLATE } from '../weave/report-summary.ts';
 import { formatPeer, type Host, runningWeaver, type Weaver } from './world/host.ts';
-import { buildWeaveReport } from './world/report.ts';
+import { buildWeaveReport, connections } from './world/report.ts';
 import { usesFastdp } from './world/transport.ts';
 import type { World } from './world/world.ts';
 
@@ -58,9 +58,15 @@ const listPeers = (weaver: Weaver): string =>
     ])
     .join('');
 
+/** Returns the answer to `/status/connections`, without the attributes of each link. */
+const listConnections = (world: World, weaver: Weaver): string =>
+  connections(world, weaver)
+    .map(({ Outbound, Address, State, Info }) => `${Outbound ? '->' : '<-'} ${Address} ${State} ${Info}\n`)
+    .join('');
+
 /**
  * Returns a simulated weave's answer to an HTTP GET.
- * It knows `/ip`, `/status/peers`, the name in `/status`, and `/report` with the console's templates; the rest is 404.
+ * It knows `/ip`, `/status/peers` and `/status/connections`, the name in `/status`, and `/report` with the console's templates; the rest is 404.
  * Tests compare it with recorded answers of real peers.
  */
 export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
@@ -69,6 +75,7 @@ export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
   if (pathname === '/ip') return { status: 200, body: listAllocations(weaver.host) };
   if (pathname === '/status') return { status: 200, body: `           Name: ${formatPeer(weaver)}\n` };
   if (pathname === '/status/peers') return { status: 200, body: listPeers(weaver) };
+  if (pathname === '/status/connections') return { status: 200, body: listConnections(world, weaver) };
   if (pathname === '/report' && format === DNS_NAMES_TEMPLATE)
     return { status: 200, body: listNames(world, weaver.host) };
   const print = renderersByFormat.get(format);

@@ -44,6 +44,7 @@ import { reportClosedPorts } from './network/closed-ports.ts';
 import { reportDuplicateAddresses, reportMissingNameServers } from './network/container-addresses.ts';
 import { reportContainerFaults, reportDeadNames } from './network/containers.ts';
 import { reportDockerFaults } from './network/docker.ts';
+import { reportIpsecFaults } from './network/encryption.ts';
 import { reportLostExposures, reportNarrowExposures } from './network/exposures.ts';
 import { reportTrafficFailures } from './network/traffic.ts';
 import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
@@ -126,6 +127,10 @@ export const findingTable = {
   // The bridges have different MTUs, or the files ask for another MTU. Remedy: [Set `WEAVE_MTU`](changes/set.md).
   'mtu-differs': { isAboutTraffic: true, isAboutSettings: true },
   'mtu-pending': { isAboutSettings: true },
+  // Weave's [rules for IPsec](fast-datapath.md#encryption) are gone or bypassed. Remedy: Follow the advice in the finding.
+  'ipsec-rules-lost': { isAboutTraffic: true },
+  'ipsec-bypassed': { isAboutTraffic: true },
+  'ipsec-unguarded': {},
   // Links use the slower sleeve although [fast datapath](fast-datapath.md) is wanted. Remedy: Follow the advice in the finding.
   'link-fallback': { isAboutTraffic: true },
   'vxlan-down': { isAboutTraffic: true },
@@ -368,6 +373,7 @@ export const finders: readonly Finder[] = [
 
 /** The finders of what keeps containers from talking or serving. Such a fault explains no missing link between routers. */
 export const trafficFinders: readonly Finder[] = [
+  reportIpsecFaults,
   reportPathFaults,
   reportTransports,
   reportTrafficFailures,

@@ -6,6 +6,7 @@ import type { HostFacts } from './host-facts.ts';
 
 const BORROWED = [
   'firewall',
+  'ipsec',
   'bridge',
   'conntrack',
   'containers',

@@ -1,4 +1,5 @@
 import type { HostConfig } from '../host/inventory.ts';
+import { DEFAULT_FASTDP_MTU } from '../weave/fastdp-mtu.ts';
 import { type Command, changes } from './command.ts';
 import { CONTAINER_QUERIES } from './containers.ts';
 import { scripts } from './scripts.ts';
@@ -8,7 +9,7 @@ import { weaveSetupArguments } from './weave.ts';
 export type Mtu = number | 'default';
 
 /** The MTUs that `default` can stand for: with fast datapath, and without. */
-export const DEFAULT_MTUS: readonly number[] = [1376, 65_535];
+export const DEFAULT_MTUS: readonly number[] = [DEFAULT_FASTDP_MTU, 65_535];
 
 /** Exit code: a tool is missing or Docker doesn't answer, so no MTU was changed. */
 export const EXIT_MTU_UNCHANGED = 69;

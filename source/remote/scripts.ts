@@ -89,6 +89,8 @@ import probeHexAwk from './scripts/probe/hex.awk' with { type: 'text' };
 import probeHooks from './scripts/probe/hooks.sh' with { type: 'text' };
 import probeImages from './scripts/probe/images.sh' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
+import probeIpsecAwk from './scripts/probe/ipsec.awk' with { type: 'text' };
+import probeIpsecSh from './scripts/probe/ipsec.sh' with { type: 'text' };
 import probeKernel from './scripts/probe/kernel.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeOriginsAwk from './scripts/probe/origins.awk' with { type: 'text' };
@@ -219,6 +221,8 @@ const includes = {
   'probe/ready.sh': probeReady,
   'probe/images.sh': probeImages,
   'probe/inspect.sh': probeInspect,
+  'probe/ipsec.awk': probeIpsecAwk,
+  'probe/ipsec.sh': probeIpsecSh,
   'probe/kernel.sh': probeKernel,
   'probe/ports.sh': probePorts,
   'probe/network.sh': probeNetwork,

@@ -8,6 +8,7 @@ import { listValue } from '../../host/files/environment-file.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { BY_SCRIPT } from '../../host/startup/container-launch.ts';
+import { configuredMtu } from '../../host/startup/next-launch.ts';
 import { passwordFile } from '../../host/startup/secret-files.ts';
 import {
   assignPassword,
@@ -16,6 +17,7 @@ import {
   nextPassword,
 } from '../../host/startup/settings-edit.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
+import { DEFAULT_FASTDP_MTU } from '../../weave/fastdp-mtu.ts';
 import { type Check, type CheckContext, check, mandatoryCheck, withReads } from '../checks/check.ts';
 import { hostWithMostSettings } from '../checks/config/new-cluster-files.ts';
 import { usesOnlySleeve } from '../checks/config/new-cluster-transport.ts';
@@ -29,15 +31,18 @@ import {
   UNKNOWN_HOST,
 } from '../checks/host-lookup.ts';
 import { mergeIssues } from '../checks/merge-results.ts';
+import { fastdpWorks, narrowNetwork, trustedSubnets } from '../checks/network/fastdp.ts';
+import type { PeerEntries } from '../checks/network/network.ts';
 import { reportsCheck } from '../checks/reports.ts';
-import { defineState, type SavedState, textField } from '../saved-state.ts';
+import { warn } from '../checks/result.ts';
+import { defineState, numberField, type SavedState, textField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import type { NetworkChoice } from './params/create.ts';
 import type { NewPassword } from './params/password.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 
-// The part of `create` that applies the IP range and the password. All hosts get a copy of one host's environment
-// file. The range goes into its PEERS as the option `--ipalloc-range`, and the password into WEAVE_PASSWORD.
+// The part of `create` that applies the IP range, the password and the MTU. All hosts get a copy of one host's
+// environment file. The range goes into its PEERS as the option `--ipalloc-range`, and the password into WEAVE_PASSWORD.
 //
 // Only the console that began the change has the password (`secret`). A console that resumes it takes the password
 // from the source host's files (`nextPassword`). If it was not written yet, a generated `substitute` is used.
@@ -52,6 +57,12 @@ type SourceFacts = ReturnType<typeof sourceFacts>;
 
 /** `encrypts`: the pre-check's verdict on a default password. Later, the files can't tell whose password they have. */
 const defaultState = defineState({ encrypts: textField('encrypts') });
+
+const networkState = defineState({
+  /** The value for WEAVE_MTU, if weave's default is too large for the hosts' network. */
+  mtu: numberField('fitting-mtu'),
+  trustedSubnets: textField('trusted-subnets'),
+});
 
 /** Whether weave on a host would exit at a password, or not get it from the files. */
 function cannotEncrypt(facts: HostFacts): boolean {
@@ -75,6 +86,55 @@ function choiceInEffect(
 
 const savedChoice = (saved: SavedState, choice: NetworkChoice): NetworkChoice =>
   defaultState.read(saved).encrypts === 'no' ? { ...choice, password: undefined } : choice;
+
+/** Returns fast datapath as the new cluster will have it; null if it won't. `mtu` is null unless the site sets one. */
+function plannedFastdp(
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  choice: NetworkChoice,
+  entries: PeerEntries,
+) {
+  if (usesOnlySleeve(context, ids)) return null;
+  const facts = sourceFacts(context, ids);
+  const hosts = readableHosts(context, ids);
+  return {
+    hosts,
+    peers: hosts,
+    entries,
+    hasPassword: Boolean(choiceInEffect(context, ids, choice).password || nextPassword(facts)),
+    trustedSubnets: trustedSubnets(facts),
+    mtu: facts && configuredMtu(facts),
+    isNewCluster: true as const,
+  };
+}
+
+/** Returns the network for which this change must write a WEAVE_MTU; null if it need not. */
+function tooNarrowForDefault(...given: Parameters<typeof plannedFastdp>) {
+  const plan = plannedFastdp(...given);
+  return plan?.mtu === null ? narrowNetwork(given[0], plan, DEFAULT_FASTDP_MTU) : null;
+}
+
+/** Returns the subnets within which the password of the new cluster encrypts nothing; empty if there are none. */
+function unencryptedSubnets(
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  choice: NetworkChoice,
+): string {
+  const facts = sourceFacts(context, ids);
+  const hasPassword = choiceInEffect(context, ids, choice).password || nextPassword(facts);
+  return hasPassword ? trustedSubnets(facts).join(', ') : '';
+}
+
+const warnOfTrustedSubnets = (ids: readonly HostAddress[], choice: NetworkChoice): Check => ({
+  ...check('password-effective', 'The password covers all links', (context) => {
+    const subnets = unencryptedSubnets(context, ids, choice);
+    if (subnets === '') return null;
+    return warn(
+      msg`Links within ${subnets} stay unencrypted, because the files on ${hostRef(sourceHost(context, ids).id)} have --trusted-subnets.`,
+    );
+  }),
+  isQuiet: true,
+});
 
 const rangeIsFree = (ids: readonly HostAddress[], chosen: string): Check =>
   check('range-free', 'No route overlaps the IP range', (context) =>
@@ -107,9 +167,11 @@ const noConflict = (
   });
 
 function describeEncryption({ password, isPasswordDefault }: NetworkChoice, facts: SourceFacts): Message {
-  if (password?.isChosen) return 'on, with your password';
-  if (password) return `on, with a generated password${isPasswordDefault ? ' (--no-encrypt declines)' : ''}`;
-  if (nextPassword(facts)) return "on, with the password in the hosts' files";
+  const on = trustedSubnets(facts).length > 0 ? 'on outside of --trusted-subnets' : 'on';
+  if (password?.isChosen) return `${on}, with your password`;
+  if (password)
+    return `${on}, with a generated password${isPasswordDefault ? ' (--no-encrypt declines)' : ''}`;
+  if (nextPassword(facts)) return `${on}, with the password in the hosts' files`;
   const why = isPasswordDefault ? ", because the hosts' own files allow no password" : '';
   return `off${why}. Anybody who reaches weave's port can join`;
 }
@@ -135,10 +197,14 @@ function describeNetwork(
 }
 
 /** Returns what the record of the change says of the choices. */
-function noteForRecord({ range, password }: NetworkChoice): readonly string[] {
+function noteForRecord({ range, password }: NetworkChoice, saved: SavedState): readonly string[] {
+  const { trustedSubnets: trusted } = networkState.read(saved);
   const sentences: string[] = [];
   if (range) sentences.push(`The IP range is ${range}.`);
-  if (password) sentences.push('Traffic is encrypted. The password is in the environment file of each peer.');
+  if (password)
+    sentences.push(
+      `Traffic is encrypted${trusted ? `, except within ${trusted}` : ''}. The password is in the environment file of each peer.`,
+    );
   return sentences;
 }
 
@@ -222,21 +288,37 @@ function choicesInUse(ids: readonly HostAddress[], { range, password }: NetworkC
 }
 
 /** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
-export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice) => ({
-  describe: (context: CheckContext) =>
-    describeNetwork(
-      choiceInEffect(context, ids, choice),
-      sourceHost(context, ids),
-      usesOnlySleeve(context, ids),
-    ),
-  afterwards: (saved: SavedState) => noteForRecord(savedChoice(saved, choice)),
-  preconditions: (usual: readonly Check[]) => adaptChecks(usual, ids, choice),
-  saveState: (context: CheckContext): SavedState =>
-    choice.isPasswordDefault
-      ? defaultState.write({ encrypts: choiceInEffect(context, ids, choice).password ? 'yes' : 'no' })
-      : {},
-  edit: (text: string, context: CheckContext) =>
-    withChoices(text, choiceInEffect(context, ids, choice), sourceFacts(context, ids)),
+export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice, entries: PeerEntries) => ({
+  describe: (context: CheckContext) => {
+    const narrow = tooNarrowForDefault(context, ids, choice, entries);
+    return [
+      ...describeNetwork(
+        choiceInEffect(context, ids, choice),
+        sourceHost(context, ids),
+        usesOnlySleeve(context, ids),
+      ),
+      ...(narrow ? [msg`${narrow.because} So all hosts get WEAVE_MTU=${narrow.fitting}.`] : []),
+    ];
+  },
+  afterwards: (saved: SavedState) => noteForRecord(savedChoice(saved, choice), saved),
+  preconditions: (usual: readonly Check[]) => [
+    ...adaptChecks(usual, ids, choice),
+    fastdpWorks(ids, (context) => plannedFastdp(context, ids, choice, entries)),
+    warnOfTrustedSubnets(ids, choice),
+  ],
+  saveState: (context: CheckContext): SavedState => ({
+    ...(choice.isPasswordDefault &&
+      defaultState.write({ encrypts: choiceInEffect(context, ids, choice).password ? 'yes' : 'no' })),
+    ...networkState.write({
+      mtu: tooNarrowForDefault(context, ids, choice, entries)?.fitting,
+      trustedSubnets: unencryptedSubnets(context, ids, choice) || undefined,
+    }),
+  }),
+  edit: (text: string, context: CheckContext) => {
+    const { mtu } = networkState.read(context.saved);
+    const withMtu = mtu ? withVariable(text, 'WEAVE_MTU', `${mtu}`) : text;
+    return withChoices(withMtu, choiceInEffect(context, ids, choice), sourceFacts(context, ids));
+  },
   passwordSteps: (run: string, host: HostConfig) => passwordFileSteps(run, host, ids, choice),
   results: (saved: SavedState) => choicesInUse(ids, savedChoice(saved, choice)),
 });

@@ -116,7 +116,6 @@ function resolveCopySource(
  */
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoice>): Checklist => {
   const ids = hostAddresses(members);
-  const network = networkParts(ids, params);
   const chooseCopySource = (context: CheckContext) =>
     hostWithMostSettings(context, withoutLeftOutHosts(context, ids));
   // `--from HOST` may name a host outside the new cluster, which only supplies weave.
@@ -132,6 +131,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
   });
   // Chooses the address by which PEERS names each host.
   const peerEntries = entriesForCreation(members, params.hostNetwork);
+  const network = networkParts(ids, params, peerEntries);
   return {
     title: 'Create cluster',
     aboutHosts: (context) => [

@@ -18,6 +18,7 @@ import {
   warnOfWeakEncryption,
 } from '../checks/config/password.ts';
 import { checkHostFacts, lookUpHost, withoutLeftOutHosts } from '../checks/host-lookup.ts';
+import { fastdpWorksWithPassword } from '../checks/network/fastdp.ts';
 import { exceptPresentSettings } from '../checks/service/start.ts';
 import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
@@ -150,6 +151,7 @@ const buildChecklist = (
     preconditions: [
       ...exceptPresentSettings(restart.preconditions),
       passwordReachesWeave(all, passwordToWrite),
+      ...(password ? [fastdpWorksWithPassword(all)] : []),
       ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : [warnOfOpenNetwork(all)]),
     ],
     saveState: (context) => ({

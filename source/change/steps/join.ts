@@ -27,6 +27,7 @@ import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
 import { allPeerListsEditable, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { unlessOnlyPeer, warnOfAbsentPeers } from '../checks/membership/peers.ts';
+import { fastdpWorksOnNewHosts } from '../checks/network/fastdp.ts';
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import { scriptsInUse } from '../checks/service/installation.ts';
@@ -218,6 +219,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       copyHasClusterPassword(chooseCopySource, memberIds),
       copyHasRunningSettings(chooseCopySource, memberIds),
       ...readyForWeave(newIds, chooseCopySource, memberIds, peerEntries),
+      fastdpWorksOnNewHosts(newIds, memberIds, peerEntries),
       ...onEachHost(join, (host) => copyChecks(join, host)),
       allPeerListsEditable(memberIds),
     ]),

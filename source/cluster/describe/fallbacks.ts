@@ -2,14 +2,17 @@ import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { isIpv4 } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { fastdpOverhead, fittingMtu, largestFastdpMtu } from '../../weave/fastdp-mtu.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { ipsecFaultsOf } from '../encryption.ts';
 import { bridgeMtu, trafficPaths } from '../traffic/path-faults.ts';
 import { type Fallback, fallbacks, hasStaleFlows } from '../transport.ts';
 import { findWeavePort } from '../weave-port.ts';
 
 // Weave carries packets by fast datapath (VXLAN in the kernel). If its heartbeats don't arrive, a link falls back to
-// the slower sleeve. This file groups such links, and tells a path with too small an MTU from a blocked port.
+// the slower sleeve. This file groups such links, and tells whether IPsec, the MTU or a blocked port is the cause.
 
 /** Links that fell back from fast datapath to sleeve, and that have one host in common, and so probably one cause. */
 type FallbackGroup = {
@@ -48,17 +51,37 @@ export const describeFallbacks = (host: HostAddress, partners: readonly HostAddr
   return msg`The ${links} of ${hostRef(host)} to ${listHosts(partners)} fell back to sleeve`;
 };
 
-/** Returns how many bytes fast datapath adds to each packet of a container. */
-const fastdpOverhead = (isEncrypted: boolean): number => (isEncrypted ? 84 : 50);
+/** Returns the advice to restart these hosts, so that weave writes its rules for IPsec. */
+export function adviseRestartForIpsec(
+  { peers }: Pick<ClusterView, 'peers'>,
+  hosts: readonly HostAddress[],
+): Message {
+  const advice = 'Only a start of weave writes these rules. Restart it';
+  if (hosts.length === 1) return msg`${advice} there: ${consoleCommand('restart', hostRef(hosts[0]))}.`;
+  if (hosts.length === peers.length)
+    return msg`${advice} on all peers: ${consoleCommand('restart', '--all')}.`;
+  return msg`${advice} on each of these hosts, first: ${consoleCommand('restart', hostRef(hosts[0]))}.`;
+}
 
-/**
- * Returns the largest MTU of fast datapath on a path where sleeve has measured `sleeveMtu`.
- * Sleeve adds 62 bytes to each packet, or 86 with encryption. ESP pads to a multiple of 4.
- */
-const largestFastdpMtu = (sleeveMtu: number, isEncrypted: boolean): number => {
-  const room = sleeveMtu + (isEncrypted ? 86 : 62) - fastdpOverhead(isEncrypted);
-  return isEncrypted ? Math.floor(room / 4) * 4 : room;
-};
+type Diagnosis = { readonly because: Message; readonly remedy: Message };
+
+/** Returns what keeps IPsec from working on these links; null if nothing is known. They then don't return by themselves. */
+function diagnoseIpsec(view: Pick<ClusterView, 'peers'>, ends: readonly Fallback[]): Diagnosis | null {
+  const faults = ipsecFaultsOf(view, ends).filter(({ state }) => state !== 'unguarded');
+  const paths = trafficPaths(view).filter(({ id }) => faults.some(({ from }) => from === id));
+  if (paths.length === 0) return null;
+  const idsOf = (some: typeof paths) => some.map(({ id }) => id);
+  const lacking = paths.filter(({ facts }) => knownValue(facts.missingIpsecModules)?.includes('esp4'));
+  if (lacking.length > 0)
+    return {
+      because: msg`The kernel of ${listHosts(lacking)} can't load the module esp4, by which fast datapath encrypts. The links are still encrypted.`,
+      remedy: msg`Install that module, or allow it in /etc/modprobe.d, and then restart weave there: ${consoleCommand('restart', hostRef(lacking[0]?.id))}. If sleeve is meant: ${consoleCommand('set', 'WEAVE_NO_FASTDP=1')}.`,
+    };
+  return {
+    because: msg`Weave's rules for IPsec don't apply to these links on ${listHosts(paths)}, as after a reload of the firewall.`,
+    remedy: msg`${adviseRestartForIpsec(view, idsOf(paths))} If the links stay on sleeve, weave's log there has an error about ipsec.`,
+  };
+}
 
 /** Returns the advice to check by ping that the path of a link carries packets of `size` bytes. */
 const pathMtuAdvice = ({ from, address }: Fallback, size: number): Message => {
@@ -71,20 +94,21 @@ const pathMtuAdvice = ({ from, address }: Fallback, size: number): Message => {
  * Returns the likely reason why these links don't use fast datapath, and its cure.
  * Sleeve's measurement of the path MTU may be outdated: it notices a smaller MTU only when it carries large packets.
  */
-export const diagnoseFallback = (
-  view: Pick<ClusterView, 'peers'>,
-  ends: readonly Fallback[],
-): { readonly because: Message; readonly remedy: Message } => {
+export const diagnoseFallback = (view: Pick<ClusterView, 'peers'>, ends: readonly Fallback[]): Diagnosis => {
+  const byIpsec = diagnoseIpsec(view, ends);
+  if (byIpsec) return byIpsec;
   const hosts = ends.flatMap(({ from, to }) => [from, to]);
   const isEncrypted = ends.some(({ transport }) => transport.isEncrypted);
   const sleeveMtu = Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? []));
-  const possibleMtu = largestFastdpMtu(sleeveMtu, isEncrypted);
+  // Sleeve adds 62 bytes to each packet, or 86 with encryption.
+  const pathMtu = sleeveMtu + (isEncrypted ? 86 : 62);
+  const possibleMtu = largestFastdpMtu(pathMtu, isEncrypted);
   const paths = trafficPaths(view).filter(({ id }) => hosts.includes(id));
   // The largest MTU of these hosts' bridges; 0 if none is known.
   const mtu = Math.max(0, ...paths.map((path) => bridgeMtu(path) || 0));
   const isPathMtuTooSmall = possibleMtu < mtu;
   if (isPathMtuTooSmall) {
-    const lowerMtu = consoleCommand('set', `WEAVE_MTU=${possibleMtu - (possibleMtu % 4)}`);
+    const lowerMtu = consoleCommand('set', `WEAVE_MTU=${fittingMtu(pathMtu, isEncrypted)}`);
     return {
       because:
         `The path between these hosts has room for an MTU of ${possibleMtu} inside weave, ` +

@@ -85,8 +85,18 @@ const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonl
   return { commands, lasting: PERMANENCE_NOTE };
 };
 
+const RELOAD = 'firewall-cmd --reload';
+
+/** Returns the reload for a host on which weave, in the container `router`, has rules for IPsec. It puts them back. */
+const reloadKeepingIpsec = (router: string): string => {
+  const saved = `docker exec ${router} iptables-save | grep -E '^[*]|^COMMIT|WEAVE-IPSEC|--pol none .*0x20000'`;
+  const isKept = `docker exec ${router} iptables -w -t mangle -C OUTPUT -j WEAVE-IPSEC-OUT 2>/dev/null`;
+  const restore = `echo "$rules" | docker exec -i ${router} iptables-restore -w --noflush`;
+  return `rules=$(${saved}) && { ${RELOAD}; ${isKept} || ${restore}; }`;
+};
+
 /** Returns the repair that adds the exceptions to a firewalld policy of our own, between all zones. */
-const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
+const repairByPolicy = (exceptions: readonly Exception[], ipsecRouter: string | undefined): Repair => {
   const inPolicy = `${PERMANENT} --policy=${POLICY}`;
   return {
     commands: [
@@ -94,7 +104,7 @@ const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
       `${inPolicy} --add-ingress-zone=ANY`,
       `${inPolicy} --add-egress-zone=ANY`,
       ...exceptions.filter(({ isReply }) => !isReply).map((exception) => addRichRule(inPolicy, exception)),
-      'firewall-cmd --reload',
+      ipsecRouter ? reloadKeepingIpsec(ipsecRouter) : RELOAD,
     ],
     lasting:
       'Careful: the reload loses all settings that are not permanent. ' +
@@ -112,16 +122,20 @@ const repairByClosedZone = (zone: string): Repair => ({
     'If containers use services at an address of weave expose, add these to the zone first.',
 });
 
-/** Returns the repair for a rule in firewalld's own table of nftables. `range` has the addresses of all containers. */
+/**
+ * Returns the repair for a rule in firewalld's own table of nftables.
+ * `range` has the addresses of all containers. `ipsecRouter` is weave's container, if weave has rules for IPsec there.
+ */
 export const repairFirewalld = (
   drop: Drop,
   exceptions: readonly Exception[],
   range: string | undefined,
+  ipsecRouter?: string,
 ): Repair => {
   if (drop.hook === 'input') return repairInZone(drop, exceptions);
   if (drop.hook === 'forward') {
     // The rich rules of a policy match addresses. Exceptions that name only interfaces need a zone, or else `range`.
-    if (exceptions.some(({ sources }) => sources)) return repairByPolicy(exceptions);
+    if (exceptions.some(({ sources }) => sources)) return repairByPolicy(exceptions, ipsecRouter);
     // Only the exception for all traffic between containers names no protocol.
     const isBetweenContainers = exceptions.every(({ protocol }) => !protocol);
     const unusedZone = CLOSED_ZONES.find((name) => !drop.zones?.includes(name));
@@ -129,6 +143,7 @@ export const repairFirewalld = (
     if (isBetweenContainers && range)
       return repairByPolicy(
         exceptions.map((exception) => ({ ...exception, sources: [range], targets: [range] })),
+        ipsecRouter,
       );
   }
   return {

@@ -1,5 +1,6 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { ipsecRouter } from '../encryption.ts';
 import { firewallPorts } from '../weave-port.ts';
 import type { Drop } from './drop.ts';
 import { type Exception, exceptionsFor, type Flow } from './exceptions.ts';
@@ -88,7 +89,8 @@ export const repairFor = (
   if (exceptions.length === 0) return repairByHand(drop, routers);
 
   if (drop.tool === 'nft') {
-    if (drop.owner === 'firewalld') return repairFirewalld(drop, exceptions, network.range);
+    if (drop.owner === 'firewalld')
+      return repairFirewalld(drop, exceptions, network.range, ipsecRouter(view, id));
     return repairNftables(drop, exceptions);
   }
 

@@ -9,7 +9,7 @@ export type DiagModule = (typeof DIAG_MODULES)[number];
 /** What `ss` needs for the sockets of TCP and UDP. */
 export const PORT_MODULES: readonly DiagModule[] = ['inet_diag', 'tcp_diag', 'udp_diag'];
 
-const BUILT_IN = ['nf_tables', 'openvswitch'];
+const BUILT_IN = ['nf_tables', 'openvswitch', 'esp4', 'xfrm_user'];
 
 /** The modular kernel of a simulated host, with the files by which the probe tells what is loaded. */
 export class Kernel {

@@ -1,5 +1,6 @@
 import { endpointsOn } from '../machine/test-endpoint.ts';
 import type { Container, Host } from '../world/host.ts';
+import { ipsecPeers } from '../world/transport.ts';
 import { failure, printed, result, type StandIn, unknownCall } from './command.ts';
 
 // The simulated programs that show a host's interfaces and firewall, whose state is in `host.path`. A `StandIn` acts as
@@ -139,12 +140,44 @@ const listRules = ({ path: { blockingRule, hasWeaveRules } }: Host): readonly st
   return rules;
 };
 
+/** Returns weave's rules for IPsec, by table. */
+const listIpsecRules = (host: Host): Readonly<Record<'mangle' | 'filter', readonly string[]>> => {
+  const peers = ipsecPeers(host);
+  if (peers === null) return { mangle: [], filter: [] };
+  const [mark, vxlan] = ['0x20000/0x20000', '-p udp -m udp --dport 6784'];
+  const inbound = (peer: string) => `-A WEAVE-IPSEC-IN -s ${peer}/32 -d ${host.address}/32`;
+  const outbound = (peer: string) => `-A WEAVE-IPSEC-OUT -s ${host.address}/32 -d ${peer}/32`;
+  return {
+    mangle: [
+      '*mangle',
+      '-A INPUT -j WEAVE-IPSEC-IN',
+      '-A OUTPUT -j WEAVE-IPSEC-OUT',
+      ...peers.map((peer) => `${inbound(peer)} -p esp -j WEAVE-IPSEC-IN-MARK`),
+      ...peers.map((peer) => `${outbound(peer)} ${vxlan} -j WEAVE-IPSEC-OUT-MARK`),
+      ...['IN', 'OUT'].map((way) => `-A WEAVE-IPSEC-${way}-MARK -j MARK --set-xmark ${mark}`),
+      'COMMIT',
+    ],
+    filter: [
+      '-A INPUT -j WEAVE-IPSEC-IN',
+      ...peers.map((peer) => `${inbound(peer)} ${vxlan} -m mark ! --mark ${mark} -j DROP`),
+    ],
+  };
+};
+
 /** The simulated iptables-save. The policy of FORWARD is DROP, as Docker sets it. */
 export const iptablesSave: StandIn = ({ host, proc }, args) => {
   if (args.length > 0) return unknownCall('iptables-save', args);
   proc.update(host);
   const chains = [':INPUT ACCEPT', ':FORWARD DROP', ':OUTPUT ACCEPT', ':DOCKER-USER -', ':WEAVE-EXPOSE -'];
-  return printed(['*filter', ...chains.map((chain) => `${chain} [0:0]`), ...listRules(host), 'COMMIT']);
+  const { mangle, filter } = listIpsecRules(host);
+  return printed([
+    ...mangle,
+    '*filter',
+    ...chains.map((chain) => `${chain} [0:0]`),
+    ...listRules(host),
+    ...filter,
+    'COMMIT',
+  ]);
 };
 
 /** The simulated nft, which lists the table of firewalld. It is called only on hosts that have that table. */

@@ -11,7 +11,7 @@ import type { World } from './world.ts';
 const UNMEASURED_MTU = 65_535;
 
 /** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */
-const connections = (world: World, weaver: Weaver) => {
+export const connections = (world: World, weaver: Weaver) => {
   const encrypted = weaver.options.password !== null;
   // A link uses fast datapath (`fastdp`), with the MTU of the bridge, or `sleeve`, which measures its own.
   const measuredSleeveMtu = encrypted ? 1414 : 1438;

@@ -1,5 +1,6 @@
 import type { Millis } from '../../base/time.ts';
-import type { Container, LinkEnd, Weaver } from './host.ts';
+import { hostPart } from '../../host/address.ts';
+import { type Container, type Host, type LinkEnd, runningWeaver, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
 
 // Simulates how a link between two weave routers (`Weaver`) carries traffic. It prefers "fast datapath", which sends
@@ -46,6 +47,16 @@ export const hasStaleFlows = (world: Network, end: LinkEnd): boolean => {
   const { owner } = end;
   const lastClearedAt = Math.max(owner.flowsClearedAt ?? 0, ...[...owner.ends].map(linkedAt));
   return (fellBackAt(world, end) ?? 0) > lastClearedAt;
+};
+
+/** Returns the addresses of the peers for which a host has weave's rules for IPsec; null if it has none of these rules. */
+export const ipsecPeers = (host: Host): readonly string[] | null => {
+  const weaver = runningWeaver(host);
+  if (!weaver || weaver.options.password === null || !host.path.hasFastdp || !host.path.hasWeaveRules)
+    return null;
+  return [...weaver.ends]
+    .filter(({ peer }) => peer.host.path.hasFastdp)
+    .map(({ address }) => hostPart(address));
 };
 
 /** Returns the MAC address of a container's link to weave. */

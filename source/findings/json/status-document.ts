@@ -2,6 +2,7 @@ import type { Millis } from '../../base/time.ts';
 import type { ClusterView, Maintenance, PeerView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers/listing.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
+import { sendsEncrypted } from '../../cluster/encryption.ts';
 import { listGaps } from '../../cluster/gaps.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { hostsInMaintenance } from '../../cluster/maintenance.ts';
@@ -113,11 +114,11 @@ function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDoc
     links: peer.links,
     transports: endsOf(view, peer)
       .toSorted((a, b) => compareNumerically(a.to, b.to))
-      .map(({ to, transport: { name, isEncrypted, mtu } }) => ({
-        to,
-        name,
-        encrypted: isEncrypted,
-        mtu,
+      .map((end) => ({
+        to: end.to,
+        name: end.transport.name,
+        encrypted: sendsEncrypted(view, end),
+        mtu: end.transport.mtu,
       })),
     ipam: peer.ipam,
     drift: [...peer.drift],

@@ -49,7 +49,7 @@ const peer = z.object({
       z.object({
         to: z.string(),
         name: z.enum(['fastdp', 'sleeve']),
-        encrypted: z.boolean(),
+        encrypted: z.boolean().nullable().describe('null where it was not checked'),
         mtu: count.nullable(),
       }),
     )

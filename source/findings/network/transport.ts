@@ -7,6 +7,7 @@ import {
   groupFallbacks,
   groupStaleLinks,
 } from '../../cluster/describe/fallbacks.ts';
+import { ipsecFaults } from '../../cluster/encryption.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { hasFastdp, lastingFallbacks, loggedFallback, staleFlows } from '../../cluster/transport.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -37,16 +38,22 @@ const reportDownVxlan = (context: FindingContext) =>
 
 /**
  * Reports links that use sleeve although both peers have fast datapath.
- * It skips hosts that a running change works on, and hosts that `reportDownVxlan` covers.
+ * It skips hosts that a running change works on, and what `reportDownVxlan` and `reportIpsecFaults` cover.
  */
 const reportFallbacks = (context: FindingContext) => {
   const skippedHosts = [
     ...context.changing,
     ...trafficPaths(context).flatMap(({ id, downVxlan }) => (downVxlan ? id : [])),
   ];
+  const explained = new Set(
+    ipsecFaults(context)
+      .filter(({ state }) => state !== 'unset' && state !== 'unguarded')
+      .flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
+  );
   // Each end of a link chooses its transport by itself. These are the ends (`from`) that have fallen back.
   const sleeveEnds = lastingFallbacks(context).filter(
-    ({ from, to }) => !skippedHosts.includes(from) && !skippedHosts.includes(to),
+    ({ from, to }) =>
+      !skippedHosts.includes(from) && !skippedHosts.includes(to) && !explained.has(`${from} ${to}`),
   );
   return groupFallbacks(sleeveEnds).flatMap(({ host, partners, ends }) => {
     const { because, remedy } = diagnoseFallback(context, ends);

@@ -1,7 +1,7 @@
 import { isIpv4, rangesOverlap } from '../address.ts';
-import { readOwnAddresses } from '../own-addresses.ts';
+import { readDeviceAddresses, readOwnAddresses } from '../own-addresses.ts';
 import { readInUse } from '../ports-in-use.ts';
-import type { ProbeFields } from '../probe-fields.ts';
+import { type ProbeFields, parseInteger, splitFirstWord } from '../probe-fields.ts';
 import { allOf, type Disguise, drop, keep } from './disguise.ts';
 import { defineFact, readFact } from './fact.ts';
 import { knownFact, knownIfParsed, unknownFact } from './known.ts';
@@ -63,6 +63,23 @@ export const addresses = defineFact({
     // The same program lists both.
     const listed = readFact(routes, fields);
     return listed.known ? unknownFact('the host did not list them', 'unsupported') : listed;
+  },
+});
+
+/** The MTU of the network device behind each of those addresses. */
+export const linkMtus = defineFact<ReadonlyMap<string, number>>({
+  subject: 'mtu',
+  readWhen: 'starts',
+  fields: { 'link-mtu': drop },
+  example: ['link-mtu eth0 1500'],
+  read: (fields) => {
+    const byDevice = new Map(fields.all('link-mtu').map(splitFirstWord));
+    const own = readOwnAddresses(fields)?.map(({ ip }) => ip);
+    const mtus = readDeviceAddresses(fields)?.flatMap(({ device, ip }) => {
+      const mtu = parseInteger(byDevice.get(device));
+      return mtu && own?.includes(ip) ? [[ip, mtu] as const] : [];
+    });
+    return knownIfParsed(mtus && byDevice.size > 0 ? new Map(mtus) : null);
   },
 });
 

@@ -8,8 +8,9 @@ import { dockerState } from './docker-state.ts';
 import { type Fact, readFact } from './fact.ts';
 import { debt, hooks, ready } from './hooks.ts';
 import { fetches, images, launchImages } from './images.ts';
+import { ipsec, missingIpsecModules } from './ipsec.ts';
 import type { Known } from './known.ts';
-import { addresses, inUse, ipv6OnlyPorts, routes, sshPath } from './network.ts';
+import { addresses, inUse, ipv6OnlyPorts, linkMtus, routes, sshPath } from './network.ts';
 import { passwordCopies } from './password-copies.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
 import { placements } from './placement.ts';
@@ -32,6 +33,7 @@ export const factTable = {
   reclaimed,
   changes,
   firewall,
+  ipsec,
   bridge,
   conntrack,
   leftBridge,
@@ -48,6 +50,8 @@ export const factTable = {
   ipv6OnlyPorts,
   iptables,
   openvswitch,
+  missingIpsecModules,
+  linkMtus,
   systemd,
   trial,
   upgrade,

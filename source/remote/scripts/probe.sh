@@ -74,6 +74,7 @@ exec 2>/dev/null </dev/null
 . ./probe/ports.sh
 . ./probe/network.sh
 . ./probe/bridge.sh
+. ./probe/ipsec.sh
 . ./probe/trial.sh
 . ./probe/hooks.sh
 . ./probe/inspect.sh

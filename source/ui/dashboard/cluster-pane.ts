@@ -6,7 +6,7 @@ import { currentContainerCount } from '../../cluster/containers/listing.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { describePeer } from '../../cluster/describe/peer-status.ts';
 import { describeRoutes } from '../../cluster/describe/routes.ts';
-import { describeDatapath } from '../../cluster/describe/transport.ts';
+import { describeDatapath, describeEncryption } from '../../cluster/describe/transport.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest } from '../../cluster/traffic/describe-last-test.ts';
 import { collectFindings } from '../../findings/index.ts';
@@ -22,22 +22,15 @@ import { smallClusterSize } from './peer-list.ts';
 const distinctValues = (texts: readonly string[]): readonly string[] =>
   [...new Set(texts)].filter((text) => text !== '-');
 
-/** Says whether the peers encrypt their traffic; empty if none of them reports it. */
-function describeEncryption(reports: ClusterView['reports']): string {
-  const settings = new Set(reports.flatMap(({ report }) => report.encryption ?? []));
-  if (settings.size === 0) return '';
-  if (settings.size > 1) return 'encrypted in part';
-  return settings.has(true) ? 'encrypted' : 'not encrypted';
-}
-
 /** Returns the versions, datapaths and encryption of the peers that answer: `2.8.1, sleeve, encrypted`. */
-function describeWeave({ reports, peers }: ClusterView): string {
+function describeWeave(view: ClusterView): string {
+  const { reports, peers } = view;
   const awaitsFirstAnswer = reports.length === 0 && peers.some(({ host }) => host.poll === null);
   if (awaitsFirstAnswer) return 'not known yet';
   const all = reports.map(({ report }) => report);
   const versions = listNames(distinctValues(all.map(({ version }) => version)));
   const datapaths = distinctValues(all.map(describeDatapath)).join(' and ');
-  const parts = [versions, datapaths, describeEncryption(reports)];
+  const parts = [versions, datapaths, describeEncryption(view)];
   return parts.filter((text) => text !== '').join(', ') || 'no peer answers';
 }
 

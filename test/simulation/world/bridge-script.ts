@@ -4,8 +4,8 @@ import { listContainers } from '../../../source/demo/programs/docker-containers.
 import { linkName } from '../../../source/demo/programs/network.ts';
 import type { Container } from '../../../source/demo/world/host.ts';
 import { type Host, runningWeaver } from '../../../source/demo/world/host.ts';
-import { fellBackAt, macOf } from '../../../source/demo/world/transport.ts';
-import { withoutPrefix } from '../../../source/host/address.ts';
+import { fellBackAt, ipsecPeers, macOf, usesFastdp } from '../../../source/demo/world/transport.ts';
+import { hostPart, withoutPrefix } from '../../../source/host/address.ts';
 
 const list = (items: readonly string[]): string => items.join() || '-';
 const shortId = ({ id }: { readonly id: string }): string => id.slice(0, 12);
@@ -16,6 +16,19 @@ const firewall = ({ path: { blockingRule: rule, hasWeaveRules } }: Host): string
 };
 
 const digest = (host: Host): string => `${crc32(JSON.stringify([firewall(host), host.path.firewalld]))} 100`;
+
+/** Returns the lines of `probe/ipsec.sh`. */
+function ipsecFields({ host, world }: Machine): readonly string[] {
+  const weaver = runningWeaver(host);
+  if (!weaver || weaver.hung || weaver.options.password === null || !host.path.hasFastdp) return [];
+  const links = [...weaver.ends].filter(({ link }) => link.established);
+  const states = links.map((end) => {
+    const [ip, covered] = [hostPart(end.address), ipsecPeers(host)];
+    const without = covered && !usesFastdp(world, end) ? 'unset' : 'unmarked';
+    return `firewall-ipsec-link ${covered?.includes(ip) ? 'whole' : without} ${ip}`;
+  });
+  return ['firewall-ipsec yes', ...states];
+}
 
 /** Lists every name of this peer in weaveDNS, and the host names of the containers that have one. */
 function nameFields({ containers, path }: Host): readonly string[] {
@@ -60,6 +73,7 @@ export const bridgeFields = (machine: Machine, extras = ''): readonly string[] =
   return [
     ...(weaver ? [`firewall ${firewall(host)}`, `firewall-digest ${digest(host)}`] : []),
     ...(weaver && path.firewalld ? ['firewall-unjudged firewalld'] : []),
+    ...ipsecFields(machine),
     ...(answers ? path.foreignNames : []).map(
       ({ owner, address, name }) => `foreign-name ${owner} ${address} ${name}`,
     ),

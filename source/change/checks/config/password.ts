@@ -2,7 +2,9 @@ import { listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, msg, shellRef } from '../../../base/text/message.ts';
 import type { Secret } from '../../../base/text/secret.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
+import { leavesUnencrypted } from '../../../cluster/encryption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { assignPassword, factsAfterEdit, nextPassword } from '../../../host/startup/settings-edit.ts';
@@ -11,6 +13,7 @@ import type { Connection } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, check, checkOn, mandatoryCheckOn, readsOn } from '../check.ts';
 import { checkFactsOfEach, hostsWhere, lookUpHost } from '../host-lookup.ts';
 import { mergeIssues } from '../merge-results.ts';
+import { trustedSubnets } from '../network/fastdp.ts';
 import { checkAllReports } from '../reports.ts';
 import { inconclusive, warn } from '../result.ts';
 
@@ -91,8 +94,11 @@ export const linksEncrypted = (ids: readonly HostAddress[], shouldEncrypt: boole
   check('links-encrypted', shouldEncrypt ? 'The links are encrypted' : 'Encryption is off', (context) =>
     checkAllReports(context, ids, (reports) => {
       const wrong = reports.filter(({ id, report }) => {
-        const trusted = launchOption(lookUpHost(context, id).facts, 'trusted-subnets')?.match(/[^,]+/g) ?? [];
+        const { facts } = lookUpHost(context, id);
+        const trusted = trustedSubnets(facts);
         if (report.encryption !== shouldEncrypt) return true;
+        if (shouldEncrypt && [...(knownValue(facts?.ipsec)?.values() ?? [])].some(leavesUnencrypted))
+          return true;
         return shouldEncrypt && report.connections.some((connection) => lacksEncryption(connection, trusted));
       });
       if (wrong.length === 0) return null;

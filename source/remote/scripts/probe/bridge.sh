@@ -49,18 +49,22 @@ emit_firewall() {
   docker_bridge=${value:-docker0}
   running_option port
   weave_port=${value:-6783}
-  # This leaves weave's IP range in $value, for awk.
   running_option ipalloc-range
+  ip_range=$value
   # rules.sh lists the firewall's rules, and firewall.awk turns them into facts.
   if [ "$docker_gate" = closed ] || is_docker_hung; then router=; else router=$container; fi
-  text=$(timed iptables $sudo $timeout ${docker_variables:+env} $docker_variables sh -c "$list_rules" rules "$root/proc" "$router" |
-    awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
+  has_connections=
+  if may_use_ipsec && connections=$(ask_router /status/connections); then has_connections=yes; fi
+  all_rules=$(timed iptables $sudo $timeout ${docker_variables:+env} $docker_variables sh -c "$list_rules" rules "$root/proc" "$router")
+  text=$(printf '%s\n' "$all_rules" |
+    awk -v proc="$root/proc" -v range="$ip_range" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
   [ -n "$text" ] || { emit_unknown firewall failed awk; return; }
   case $text in
   no-docker-rules*) text=${text#*"$nl"}; if docker_writes_rules; then emit firewall-lacks-docker yes; fi ;;
   esac
   printf '%s\n' "$text"
+  if [ -n "$has_connections" ] && ! contains "$text" '! firewall '; then emit_ipsec "$connections" "$all_rules"; fi
 }
 
 # Whether Docker's daemon is known to manage iptables, by its arguments and its config.

@@ -134,7 +134,11 @@ emit_for_change() {
   emit_write_trials
   emit_protected_files
   if wants starts || wants upgrade; then emit_iptables; fi
-  if wants starts && ! reuse openvswitch "$daemon_stamp"; then emit_openvswitch; emit_stamp openvswitch "$daemon_stamp"; fi
+  if wants starts && ! reuse openvswitch "$daemon_stamp"; then
+    emit_module openvswitch openvswitch ovs_dp_
+    emit_stamp openvswitch "$daemon_stamp"
+  fi
+  if wants starts; then emit_ipsec_modules; emit_link_mtus; fi
   # These two are in probe-extended.sh, as are emit_applications, emit_sockets, emit_placements and emit_password_copies.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi

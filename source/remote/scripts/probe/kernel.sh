@@ -30,27 +30,35 @@ are_modules_deleted() {
   return 1
 }
 
-# Prints whether the kernel has openvswitch, without loading it: yes, no, or `deleted` if an update has taken the modules.
-emit_openvswitch() {
-  if [ -d "$root/sys/module/openvswitch" ]; then emit openvswitch yes; return; fi
+# emit_module FIELD MODULE SYMBOL: prints whether the kernel has a module, without loading it: yes, no, or `deleted` if
+# an update has taken the modules. SYMBOL begins the name of one of its functions.
+emit_module() {
+  if [ -d "$root/sys/module/$2" ]; then emit "$1" yes; return; fi
   modules=
   if find_modules "$root/proc" && ! is_container && are_modules_deleted; then answer=deleted
   # A dry run follows the site's rules. One that turns a module off reads `install openvswitch /bin/false`.
-  elif steps=$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v openvswitch); then
+  elif steps=$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v "$2"); then
     case $steps in *'install '*false* | *'install '*true*) answer=no ;; *) answer=yes ;; esac
     if read_first_line "$root/proc/sys/kernel/modules_disabled" && [ "$line" = 1 ] && [ -n "$steps" ]; then answer=no; fi
-    emit openvswitch $answer
+    # Only the kernel asks for a module of IPsec. It does so by an alias, to which the site's blacklist applies.
+    if [ "$2" != openvswitch ] && [ -n "$steps" ] && ! contains "$(PATH=$PATH:/usr/sbin:/sbin $timeout modprobe -n -v -b "$2")" "$2"; then answer=no; fi
+    emit "$1" $answer
     return
   elif [ -n "$modules" ] && [ -r "$modules/modules.dep" ]; then
-    if grep -qs /openvswitch.ko "$modules/modules.dep" "$modules/modules.builtin"; then answer=yes; else answer=no; fi
+    if grep -qs "/$2.ko" "$modules/modules.dep" "$modules/modules.builtin"; then answer=yes; else answer=no; fi
   elif [ -n "$modules" ]; then answer=outside
-  elif lacks_symbol "$root/proc" ovs_dp_; then emit openvswitch no; return
+  elif lacks_symbol "$root/proc" "$3"; then emit "$1" no; return
   else answer=hidden; fi
   # It may be built in.
-  if [ $answer != yes ] && grep -qs ' ovs_dp_' "$root/proc/kallsyms"; then answer=yes; fi
+  if [ $answer != yes ] && grep -qs " $3" "$root/proc/kallsyms"; then answer=yes; fi
   case $answer in
-  outside) emit_unknown openvswitch no-modules ;;
-  hidden) emit_unknown openvswitch empty /proc/kallsyms ;;
-  *) emit openvswitch $answer ;;
+  outside) emit_unknown "$1" no-modules ;;
+  hidden) emit_unknown "$1" empty /proc/kallsyms ;;
+  *) emit "$1" $answer ;;
   esac
+}
+
+emit_ipsec_modules() {
+  emit_module module-esp4 esp4 esp4_
+  emit_module module-xfrm-user xfrm_user xfrm_user_rcv
 }

@@ -39,6 +39,12 @@ emit_routes() {
   else emit_unknown routes failed 'ip route list'; fi
 }
 
+# Prints the MTU of each network device, except for those of containers.
+emit_link_mtus() {
+  lines=$(ip -o link show) || { emit_unknown link-mtu failed 'ip link'; return; }
+  printf '%s\n' "$lines" | awk '$2 !~ /^veth/ && $4 == "mtu" { sub(/(@.*)?:$/, "", $2); print "= link-mtu", $2, $5 }'
+}
+
 # Whether a lookup by all sources of the host would start a service, by its socket or by D-Bus.
 would_wake_resolver() {
   sources=$(grep '^hosts:' "$root/etc/nsswitch.conf")
