@@ -114,7 +114,7 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
 const CLOCK_LINES = /^= clock-m?s .*$/gm;
 
 /** The lines that the probe prints in the background, and so in any order. */
-const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|module-[a-z\d-]+|(?:un)?resolved) .*\n/gm;
+const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|module-[a-z-]+|(?:un)?resolved) .*\n/gm;
 
 /** The line with the number of connections that the kernel tracks, and its limit. It matters only near the limit. */
 const CONNTRACK_LINE = /^= conntrack (\d+) (\d+)$/m;

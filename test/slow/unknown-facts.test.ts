@@ -61,6 +61,8 @@ const notInThesePlans: Partial<Record<Name, string>> = {
   userspace: 'Without it, the wait for a reboot goes on.',
   systemd: 'It matters only for a flawed file, or a unit with RefuseManualStart.',
   ipv6OnlyPorts: 'It matters only beside a socket on a port of weave, as below.',
+  ipsec: 'A start of weave writes these rules anew.',
+  missingIpsecModules: 'It matters only with a password.',
   'applications.keptLists': 'Only a resumed change reads them.',
 };
 

@@ -1,6 +1,6 @@
 import { isIpv4 } from '../address.ts';
 import { parseYesNo, splitFirstWord } from '../probe-fields.ts';
-import { columns, keep, pseudonym } from './disguise.ts';
+import { allOf, columns, keep, pseudonym } from './disguise.ts';
 import { defineFact } from './fact.ts';
 import { knownFact } from './known.ts';
 
@@ -38,17 +38,19 @@ export const ipsec = defineFact<ReadonlyMap<string, IpsecState> | null>({
 });
 
 const IPSEC_MODULES = ['xfrm_user', 'esp4'] as const;
+const FIELD_OF = { xfrm_user: 'module-xfrm-user', esp4: 'module-esp' } as const;
 
 /** The modules for IPsec that the kernel can't load. Polling reads them, too, where a link is `unset`. */
 export const missingIpsecModules = defineFact<readonly (typeof IPSEC_MODULES)[number][]>({
   subject: 'modules',
   readWhen: 'starts',
-  fields: { 'module-esp4': keep, 'module-xfrm-user': keep },
-  example: ['module-esp4 yes', 'module-xfrm-user yes'],
+  fields: allOf(Object.values(FIELD_OF).join(' '), keep),
+  example: ['module-esp yes', 'module-xfrm-user yes'],
   read: (fields) => {
-    const fieldOf = (name: string) => `module-${name.replace('_', '-')}`;
-    const has = (name: string) => parseYesNo(fields.first(fieldOf(name)));
+    const has = (name: string) => parseYesNo(fields.first(FIELD_OF[name]));
     const unknown = IPSEC_MODULES.find((name) => has(name) === null);
-    return unknown ? fields.unknown(fieldOf(unknown)) : knownFact(IPSEC_MODULES.filter((name) => !has(name)));
+    return unknown
+      ? fields.unknown(FIELD_OF[unknown])
+      : knownFact(IPSEC_MODULES.filter((name) => !has(name)));
   },
 });

@@ -3,6 +3,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import type { Drop } from '../../../source/cluster/traffic/drop.ts';
 import { repairFor } from '../../../source/cluster/traffic/repair.ts';
 import { dropOf, FIREWALLD, NFTABLES } from '../../support/cluster/drops.ts';
+import { fastdpHosts } from '../../support/cluster/fastdp.ts';
 import { address, hosts, mesh } from '../../support/cluster/mesh.ts';
 
 const view = buildView('c', hosts(3), { now: 1000 });
@@ -186,4 +187,16 @@ it.each<[string, Partial<Drop>, string[]]>([
 it("names the chain that ufw's file has, for a rule that ufw can't write", () => {
   const { lasting } = repairFor(view, address(0), dropOf({ owner: 'ufw', chain: 'ufw-before-forward' }));
   expect(lasting).toContain('of the chain ufw-before-forward in /etc/ufw/before.rules.');
+});
+
+it("puts weave's rules for IPsec back after a reload of firewalld", () => {
+  const encrypting = fastdpHosts('healthy', {}, (text) =>
+    text.replace('"Encryption":false', '"Encryption":true'),
+  );
+  const drop = dropOf({ ...FIREWALLD, zones: ['block', 'drop'] });
+  expect(repairFor(buildView('c', encrypting, { now: 1000 }), address(0), drop).commands.at(-1)).toBe(
+    "rules=$(docker exec weave iptables-save | grep -E '^[*]|^COMMIT|WEAVE-IPSEC|--pol none .*0x20000') && " +
+      '{ firewall-cmd --reload; docker exec weave iptables -w -t mangle -C OUTPUT -j WEAVE-IPSEC-OUT 2>/dev/null || ' +
+      'echo "$rules" | docker exec -i weave iptables-restore -w --noflush; }',
+  );
 });

@@ -29,6 +29,9 @@ export const UNKNOWN_NAME = 'gone.invalid';
 
 const defects = {
   'VXLAN link down': { probe: withField('vxlan-down vxlan-6784') },
+  'IPsec rules flushed': { probe: replacing(/(?<=ipsec-link )whole/g, 'unmarked'), endsWithRouter: true },
+  'IPsec guard flushed': { probe: replacing(/(?<=ipsec-link )whole/g, 'unguarded'), endsWithRouter: true },
+  'IPsec rules bypassed': { probe: replacing(/(?<=ipsec-link )whole/g, 'bypassed') },
   'wrong clock': {
     probe: (text) => text.replace(/(?<== clock-ms )\d+/, (time) => `${Number(time) + 120_000}`),
   },

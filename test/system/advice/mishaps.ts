@@ -12,6 +12,13 @@ import { changeByCommand } from './starts.ts';
 
 const onH2 = (name: DefectName) => on('h2', defect(name));
 
+/** Gives all peers a password, and then h2 this defect. */
+const onEncryptingH2 = (name: DefectName) => async (testbed: Testbed) => {
+  for (const machine of testbed.peers) edit(machine, (text) => `${text}WEAVE_PASSWORD=a-long-password\n`);
+  await Promise.all(testbed.peers.map(restart));
+  defect(name)(testbed.machine('h2'));
+};
+
 /** Returns a cut between h1 and h3, for which their weave gives the error of this defect. */
 const cutsLink = (name: DefectName) => (testbed: Testbed) => {
   for (const id of ['h1', 'h3']) defect(name)(testbed.machine(id));
@@ -65,6 +72,18 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
       Object.assign(host, { vxlanBlockedAt: world.now }),
     ),
     row: ['vxlan-down: ip link set vxlan-6784 up'],
+  },
+  'a flush of the rules for IPsec': {
+    make: onEncryptingH2('IPsec rules flushed'),
+    row: ['ipsec-rules-lost: restart h2'],
+  },
+  'a flush of the guard of IPsec': {
+    make: onEncryptingH2('IPsec guard flushed'),
+    row: ['ipsec-unguarded: restart h2'],
+  },
+  'a rule above those for IPsec': {
+    make: onEncryptingH2('IPsec rules bypassed'),
+    row: ['ipsec-bypassed: docker exec weave iptables -w -t mangle -I OUTPUT -j WEAVE-IPSEC-OUT'],
   },
   'a boot of a kernel without openvswitch': {
     make: on('h2', (machine) => {

@@ -27,6 +27,7 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
     /^ip link set vxlan-6784 up$/,
     (machine) => mend('VXLAN link down')(machine) && Object.assign(machine.host, { vxlanBlockedAt: null }),
   ],
+  [/^docker exec weave iptables -w -t mangle -I OUTPUT -j WEAVE-IPSEC-OUT$/, mend('IPsec rules bypassed')],
   [/^chmod 600 \S+$/, mend('readable backup')],
   [/^ip link set weave up$/, ({ host }) => Object.assign(host.path, { isBridgeUp: true })],
   [

@@ -59,6 +59,6 @@ emit_module() {
 }
 
 emit_ipsec_modules() {
-  emit_module module-esp4 esp4 esp4_
+  emit_module module-esp esp4 esp4_
   emit_module module-xfrm-user xfrm_user xfrm_user_rcv
 }
