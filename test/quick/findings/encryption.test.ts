@@ -93,17 +93,17 @@ it.each<[string, Parameters<typeof viewOf>, string, string[]]>([
 });
 
 it.each<[string, Parameters<typeof viewOf>, RegExp]>([
-  ['one flushed host', ['healthy', [WHOLE, FLUSHED]], /restart 10\.0\.0\.2/],
+  ['one flushed host', ['healthy', [WHOLE, FLUSHED]], /restart h2/],
   ['all hosts flushed', ['healthy', [FLUSHED, FLUSHED, FLUSHED]], /restart --all/],
   [
     'a kernel without esp4',
     ['udp6784-both-ways', [WHOLE, WHOLE, { ...rules('unset'), missingIpsecModules: known(['esp4']) }]],
-    /^The kernel of h3 can't load the module esp4.* restart 10\.0\.0\.3/s,
+    /^The kernel of h3 can't load the module esp4.* restart h3/s,
   ],
   [
     'links without rules of their own',
     ['udp6784-both-ways', [WHOLE, WHOLE, rules('unset')]],
-    /IPsec.* restart 10\.0\.0\.3/s,
+    /IPsec.* restart h3/s,
   ],
   ['a fallback with all rules', ['udp6784-both-ways', []], /Open UDP port 6784 and ESP/],
 ])('advises for %s', (_, given, advice) => {
