@@ -79,8 +79,9 @@ export const linkMtus = defineFact<ReadonlyMap<string, number>>({
       const mtu = parseInteger(byDevice.get(device));
       return mtu && own?.includes(ip) ? [[ip, mtu] as const] : [];
     });
-    return knownIfParsed(mtus && byDevice.size > 0 ? new Map(mtus) : null);
+    return knownIfParsed(byDevice.size > 0 ? new Map(mtus) : null);
   },
+  restsOn: addresses,
 });
 
 /** The sockets and network links in use. They are also read for `launch`, and where the unit has failed. */

@@ -99,7 +99,7 @@ it.each([
   onTestFinished(host.remove);
   for (const [name, text] of Object.entries(files)) host.write(name, text);
   const script = `emit() { printf %s "$2"; }; emit_unknown() { printf '! %s' "$2"; }; read_first_line() { read -r line <"$1"; }
-    . source/remote/scripts/lib/modules.sh; . source/remote/scripts/probe/kernel.sh; emit_openvswitch`;
+    . source/remote/scripts/lib/modules.sh; . source/remote/scripts/probe/kernel.sh; emit_module openvswitch openvswitch ovs_dp_`;
   const env = { root: host.folder, PATH: `${host.folder}/bin` };
   expect(spawnSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }).stdout).toBe(answer);
 });

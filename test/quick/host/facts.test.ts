@@ -22,7 +22,7 @@ const printedFields = [
   ),
 ]
   // The other functions that begin with `emit_` take no field.
-  .filter(([call]) => !/^emit_(?!unknown|exact|error|secret|first_line)/.test(call))
+  .filter(([call]) => !/^emit_(?!unknown|exact|error|secret|first_line|module)/.test(call))
   .map(([, emitted, printed]) => emitted ?? printed ?? '')
   // These never get as far as the facts.
   .filter((field) => withReusedParts(`= ${field} part\n`, new Map()) !== '');
