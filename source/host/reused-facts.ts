@@ -20,7 +20,7 @@ const BRIEF_PARTS: ReadonlyMap<string, readonly string[]> = new Map([
   // Each stamp has the run of Docker's daemon. The first two also have the images, and that of the trial its script.
   ['trial', ['trial', 'client-proxy']],
   ['image-for', ['image-for']],
-  ['openvswitch', ['openvswitch']],
+  ['openvswitch', ['openvswitch', 'module-esp', 'module-xfrm-user']],
 ]);
 
 export const isBriefPart = (part: string): boolean => BRIEF_PARTS.has(part);

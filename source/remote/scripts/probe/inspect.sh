@@ -136,9 +136,10 @@ emit_for_change() {
   if wants starts || wants upgrade; then emit_iptables; fi
   if wants starts && ! reuse openvswitch "$daemon_stamp"; then
     emit_module openvswitch openvswitch ovs_dp_
+    emit_ipsec_modules
     emit_stamp openvswitch "$daemon_stamp"
   fi
-  if wants starts; then emit_ipsec_modules; emit_link_mtus; fi
+  if wants starts; then emit_link_mtus; fi
   # These two are in probe-extended.sh, as are emit_applications, emit_sockets, emit_placements and emit_password_copies.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi
