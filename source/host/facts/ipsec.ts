@@ -47,7 +47,7 @@ export const missingIpsecModules = defineFact<readonly (typeof IPSEC_MODULES)[nu
   fields: allOf(Object.values(FIELD_OF).join(' '), keep),
   example: ['module-esp yes', 'module-xfrm-user yes'],
   read: (fields) => {
-    const has = (name: string) => parseYesNo(fields.first(FIELD_OF[name]));
+    const has = (name: keyof typeof FIELD_OF) => parseYesNo(fields.first(FIELD_OF[name]));
     const unknown = IPSEC_MODULES.find((name) => has(name) === null);
     return unknown
       ? fields.unknown(FIELD_OF[unknown])
