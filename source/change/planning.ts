@@ -38,7 +38,7 @@ type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; 
 /** Returns why a host can't be worked on from this config, or null if it can. */
 const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): Message | null => {
   if (!inventory.hosts.some(({ address }) => address === id))
-    return msg`${hostRef(id)} is not in the config here.`;
+    return msg`${hostRef(id)} is no host of ${inventory.cluster}.`;
   const partners = view.elsewhere.get(id)?.map((partner) => hostDisplayName(view, partner));
   if (!partners) return null;
   return `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;

@@ -38,7 +38,7 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
     const at = new Date(io.clock.wall()).toISOString();
     const test = await testConnection(view, planConnection(view, findSource(view, options.from), target), io);
     const report = reportConnection(view, test);
-    const lock = await readLock(inventory, view, read);
+    const lock = await readLock(view, read);
     // If the lock shows an unfinished change, the findings advise resuming it, and offer no other change.
     const jsonReport = { ...report, findings: report.findings.map(findingGivenLock(lock)) };
     if (options.json) print(JSON.stringify(connectionDocument(view, test, jsonReport, at), null, 2));

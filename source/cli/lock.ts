@@ -2,11 +2,12 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { formatLabeledValue, progressFacts } from '../change/describe/record.ts';
 import { handoverFromLock } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
+import { allHosts } from '../cluster/cluster-view.ts';
 import { hostDisplayName } from '../cluster/describe/peer-status.ts';
 import { lockMembers } from '../cluster/members/queries.ts';
 import { type ConnectionProblem, reasonMayBeAlive } from '../host/connection-problem.ts';
 import { currentReading } from '../host/host-state.ts';
-import type { HostAddress, Inventory } from '../host/inventory.ts';
+import type { HostAddress } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';
 import type { PeerLock } from '../lock/answers.ts';
 import { type LockEvidence, minorityRecordWarning } from '../lock/consent.ts';
@@ -14,7 +15,7 @@ import { excludedPeers } from '../lock/record.ts';
 import { buildLockView, groupMessagesByText, type LockView, lockLine } from '../session/change/lock-view.ts';
 import { waitUntil } from '../session/emitter.ts';
 import { readLockStatus } from '../session/lock/lock-client.ts';
-import { notInConfig } from '../session/lock/lock-effects.ts';
+import { unknownHost } from '../session/lock/lock-effects.ts';
 import { type LockViewer, viewPeerLock } from '../session/lock/watch-lock.ts';
 import { localIdentity } from '../ssh/local-identity.ts';
 import { loadCluster, refuseReadOnly, withClusterArgument } from './cluster/choose-cluster.ts';
@@ -55,7 +56,6 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
  * asked again.
  */
 export const readLock = async (
-  inventory: Inventory,
   view: ClusterView,
   read: Connections['read'],
   viewer: LockViewer = viewPeerLock,
@@ -66,10 +66,10 @@ export const readLock = async (
     hasTimedOut ||= kind === 'timeout' && answered === true;
   };
   const readPeer = (id: HostAddress): Promise<PeerLock> | PeerLock => {
-    const peer = inventory.hosts.find(({ address }) => address === id);
+    const peer = allHosts(view).find((host) => host.peer.address === id)?.peer;
     const host = view.peers.find((peer) => peer.id === id)?.host;
     const reading = host && (currentReading(host) ?? host.reading);
-    if (peer === undefined) return notInConfig;
+    if (peer === undefined) return unknownHost;
     const isUnreadable = reading?.kind === 'none';
     if (!isUnreadable) return viewer(read(id), peer, noteProblem);
     noteProblem(reading.why);
@@ -172,7 +172,7 @@ const showLock = async (given: LockOptions): Promise<number> => {
   const options = await withClusterArgument(given);
   const { inventory } = await loadCluster(options);
   return withPoll(inventory, async (view, read) => {
-    const lock = refuseNewerLock(await readLock(inventory, view, read));
+    const lock = refuseNewerLock(await readLock(view, read));
     print(...lockPage(lock, view, options));
     return lock.kind === 'free' ? exitCode.done : exitCode.locked;
   });

@@ -62,7 +62,7 @@ export function buildView(
   const memory = previous?.memory;
   const target = change?.target ?? null;
 
-  // `members` are the peers of this cluster, and `outside` all other hosts of the config.
+  // `members` are the peers of this cluster, and `outside` all other hosts.
   // `elsewhere` are the hosts that belong to another cluster, and `ours` all that don't.
   const classified = classifyHosts(hosts, records, previous, change);
   const { identities, ours, members, outside, elsewhere, removed, roster, duplicates, knownMembers } =
@@ -86,7 +86,7 @@ export function buildView(
   );
 
   // The configuration: rules such as that each host lists all peers.
-  const { results, missingInConfig } = checkRules(classified, reports, previous, change);
+  const results = checkRules(classified, reports, previous, change);
 
   // The state of each peer. Two peers are `indirect` if neither dials the other, so they need no direct link.
   const indirect = findIndirectPeers(members, linksOfPeers, directory);
@@ -114,7 +114,7 @@ export function buildView(
     peers,
     quorum: {
       ipam: ipamConsensus(peers, space, isSplit),
-      mesh: meshMajority(fixedPeers({ peers, roster }), groups, missingInConfig.count),
+      mesh: meshMajority(fixedPeers({ peers, roster }), groups),
     },
     space,
     clusters,
@@ -124,7 +124,6 @@ export function buildView(
     results,
     isFresh: isFresh(ours),
     duplicates,
-    missingInConfig,
     ...separateOutdatedMarks(removed, returned, reports, roster.decisions.logs.finished, directory.ids),
     outside,
     elsewhere,

@@ -16,7 +16,6 @@ import type { OutdatedMark, ReturnedPeer } from './members/returned-peers.ts';
 import type { MissingLink } from './missing-links.ts';
 import type { PendingLinks } from './pending-links.ts';
 import type { DriftKind } from './rules/consistency-rules.ts';
-import type { UnconfiguredPeers } from './rules/peer-list-rules.ts';
 import type { RuleResult } from './rules/rule.ts';
 import type { TrafficTest } from './traffic/traffic-test.ts';
 
@@ -104,7 +103,7 @@ export type IpamConsensus = Omit<IpamStatus, 'phase'> & {
 
 /** How many peers see each other now, and whether they are a majority. */
 export type MeshMajority = {
-  /** The number of peers that PEERS names, whether the config of this console has them or not. */
+  /** The number of peers that PEERS names. */
   readonly configured: number;
   /** The size of the largest group of peers that see each other. */
   readonly connected: number;
@@ -193,9 +192,7 @@ export type ClusterView = {
   readonly isFresh: boolean;
   /** Groups of hosts in the config that lead to the same machine. */
   readonly duplicates: readonly (readonly HostAddress[])[];
-  /** The peers that PEERS names, but the config of this console lacks. */
-  readonly missingInConfig: UnconfiguredPeers;
-  /** Hosts of the config that are not members. */
+  /** The hosts that are not members. */
   readonly outside: readonly HostState[];
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
@@ -216,7 +213,7 @@ export type ClusterView = {
   readonly memory: Memory;
 };
 
-/** Returns the states of all hosts in the config: first the members, then the others. */
+/** Returns the states of all hosts: first the members, then the others. */
 export const allHosts = memoize(
   ({ peers, outside }: Pick<ClusterView, 'peers' | 'outside'>): readonly HostState[] => [
     ...peers.map(({ host }) => host),

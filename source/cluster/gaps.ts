@@ -106,7 +106,6 @@ function whyLockUnknown(view: ClusterView): GapReason {
   if (!read.every(isReadAsRoot)) return NEEDS_ROOT;
   if (unread) return { cause: unread.cause, because: unread.because };
   if (read.some(({ tools }) => !tools.includes('flock'))) return unsupported('a host has no flock');
-  if (view.missingInConfig.count > 0) return unsupported('the config lacks some peers');
   return { cause: 'failed', because: 'too few peers have shown it' };
 }
 

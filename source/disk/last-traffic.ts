@@ -27,12 +27,12 @@ const trafficFolder = (): string => join(dirname(journalFolder()), 'traffic');
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
 /**
- * Returns the SSH route to each host.
+ * Returns the SSH route to each host that a person has named.
  * The routes identify a cluster, because two clusters may share a name and even addresses.
  */
 const sshRoutes = ({ hosts }: Cluster): readonly string[] =>
   hosts
-    .filter(({ unresolved }) => unresolved === undefined)
+    .filter(({ unresolved, isFound }) => unresolved === undefined && !isFound)
     .map((peer) => [...peer.jump, peer].map(({ host, port }) => `${host}:${port}`).join(' '))
     .sort();
 

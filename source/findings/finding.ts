@@ -89,7 +89,7 @@ export type RawFinding<Id extends string = string> = {
   readonly subject?: readonly string[];
   /** What its title reports, if findings with other causes report the same. */
   readonly symptom?: 'down' | 'no-link' | 'cut-off' | 'no-dns';
-  /** The names and addresses of the hosts that it is about, if the config lacks them. */
+  /** The names and addresses of the hosts that it is about, if they have no row. */
   readonly aliases?: readonly string[];
   /** The cause, or the evidence. */
   readonly because: Message;
@@ -118,7 +118,7 @@ export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
 /** A member of the cluster, with its current report and facts. */
 export type Member = PeerView & Host;
-/** A host of the config that is not a member of the cluster, with its current report and facts. */
+/** A host that is not a member of the cluster, with its current report and facts. */
 export type Spare = Host & { readonly host: HostState };
 /** A link between two members that one of them can't make. */
 export type BrokenLink = LinkFault & { readonly to: HostAddress };
@@ -199,6 +199,10 @@ export const ruleHosts = ({ results }: FindingContext, rule: Rule, state: RuleRe
 
 export const ruleFailsOn = (context: FindingContext, rule: Rule, peers: readonly HostAddress[]): boolean =>
   ruleHosts(context, rule, 'problem').some((id) => peers.includes(id));
+
+/** Whether only its link has told of a host, and SSH has failed to reach it. It may be anybody's machine. */
+export const isSilentStranger = ({ host: { peer, poll, lastReading } }: Spare): boolean =>
+  peer.isFound === true && lastReading === null && poll?.kind === 'silent' && poll.why.layer === 'ssh';
 
 /** Returns the members among `ids` in the order of the config, each once. */
 export const inConfigOrder = (

@@ -15,7 +15,6 @@ import { reportOpenPasswords } from './config/open-password.ts';
 import { reportPasswordOutside } from './config/password-outside.ts';
 import { reportPendingRange, reportPendingSettings } from './config/pending-settings.ts';
 import { reportStartObstacles } from './config/start-failures.ts';
-import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
 import type { FindingContext, RawFinding } from './finding.ts';
 import { reportDisputedPeers, reportJoinsAtBoot } from './membership/both-ways.ts';
 import { reportDebts } from './membership/debts.ts';
@@ -203,7 +202,7 @@ export const findingTable = {
   // A host [owes its hook `after-start`](changes/hooks.md#if-the-change-is-interrupted), and may be out of service. Remedy:
   // Run the command in the finding.
   'hook-owed': {},
-  // A running peer is missing from your config or from PEERS, or is listed under its old address. Remedy: Stop it, add it,
+  // A running peer is missing from PEERS, or is listed under its old address. Remedy: Stop it, add it,
   // or [record its new address](changes/move.md).
   'not-in-config': {},
   'not-in-peers': { isDanger: true },
@@ -399,7 +398,6 @@ export const latentFinders: readonly Finder[] = [
   reportClosedPorts,
   reportPendingMtu,
   reportPendingSettings,
-  reportUnconfiguredPeers,
   reportJoinsAtBoot,
   reportOpenPasswords,
   reportPasswordOutside,

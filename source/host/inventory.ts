@@ -1,8 +1,8 @@
 import type { Millis } from '../base/time.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
 
-// The config of a cluster as this program uses it: the hosts, how SSH reaches them, and where weave's files are.
-// A host of the config that PEERS doesn't list is a spare.
+// The hosts of a cluster, how SSH reaches them, and where weave's files are. A person names some of them, in the config
+// or on the command line, and the other members are found through those. A host that PEERS doesn't list is a spare.
 
 /**
  * Identifies a host: its `address` in the config, or the word that named it. `listEntryFor` finds its entry in PEERS.
@@ -96,6 +96,23 @@ export type HostLayout = {
  */
 export type ExpectedPeer = { readonly name: string | null; readonly ip: string | null };
 
+/** A peer that the console has not reached yet, as described by a host that lists it as a member (usually in PEERS). */
+export type ListedPeer = ExpectedPeer & {
+  /** The host name or IP address by which it is listed. */
+  readonly entry: string;
+  /** Its nickname, which is mostly its host name. For a peer without a link it is a guess. */
+  readonly nickname: string | null;
+};
+
+/** A member that SSH reaches, and from whose login those of other members are worked out. */
+export type WayIn = {
+  readonly login: HostConfig;
+  /** Its entry in PEERS; null if that isn't known. */
+  readonly entry: string | null;
+  /** The IP addresses at which the other members may reach it. */
+  readonly clusterIps: readonly string[];
+};
+
 /** One way to log in to a host: at its address, by its name in ssh_config, or through another peer. */
 export type Route = {
   readonly kind: 'direct' | 'ssh-config' | 'jump';
@@ -126,7 +143,9 @@ export type HostConfig = {
   readonly identity: readonly string[];
   readonly knownHosts: readonly string[];
   readonly ssh?: SshOptions;
-  /** The ways to try in place of the settings above, for a host that was found in PEERS and is in no config. */
+  /** Set if no person has named this host, and only the peers have. */
+  readonly isFound?: true;
+  /** The ways to try in place of the settings above, for a host that was found in PEERS. */
   readonly routes?: readonly Route[];
   /**
    * Set while ssh_config hasn't said how to reach the host. The settings above are guesses then, and nobody connects.
@@ -218,7 +237,7 @@ export const withHostConfig = (hosts: readonly HostConfig[], host: HostConfig): 
   return at < 0 ? [...hosts, host] : hosts.with(at, host);
 };
 
-/** A cluster as the config describes it. Not all of its `hosts` are members: only those that PEERS lists. */
+/** The hosts and settings of a cluster. Not all of its `hosts` are members: only those that PEERS lists. */
 export type Inventory = {
   readonly cluster: string;
   readonly color: string | null;
@@ -243,7 +262,35 @@ export type Inventory = {
       }
     | { readonly kind: 'rehearsal' };
   readonly hosts: readonly HostConfig[];
+  /** Entries of PEERS that mean one of `hosts` under another address, and so must not get a row of their own. */
+  readonly formerAddresses?: readonly HostAddress[];
+  /** Works out how to log in to a member that `hosts` lacks. Without it, no further members are looked for. */
+  readonly findLogin?: (peer: ListedPeer, wayIn: WayIn) => Promise<HostConfig>;
 };
+
+/** Returns the inventory with other hosts, which take the place of those that are gone. */
+export const withSuccessors = (inventory: Inventory, hosts: readonly HostConfig[]): Inventory => {
+  const gone = inventory.hosts
+    .map(({ address }) => address)
+    .filter((id) => !hosts.some(({ address }) => address === id));
+  return { ...inventory, hosts, formerAddresses: [...(inventory.formerAddresses ?? []), ...gone] };
+};
+
+/** Returns a member that has a row, but to which nobody connects. */
+export const withoutLogin = (
+  { entry }: ListedPeer,
+  { login }: WayIn,
+  why: Pick<ConnectionProblem, 'text' | 'help' | 'waitsFor'>,
+): HostConfig => ({
+  ...login,
+  address: entry,
+  host: entry,
+  jump: [],
+  ssh: undefined,
+  routes: undefined,
+  isFound: true,
+  unresolved: { kind: 'timeout', layer: 'ssh', unasked: true, ...why },
+});
 
 /** The name of a cluster that is given by several `--peers`, without `--cluster`. */
 export const UNNAMED_CLUSTER = 'unnamed';

@@ -33,7 +33,7 @@ export type RecordSeen =
     });
 
 /**
- * The lock of one peer. `unknown`: the host answered but this account can't read the lock, or it isn't in the config.
+ * The lock of one peer. `unknown`: the host answered but this account can't read the lock, or it is no known host.
  */
 export type PeerLock =
   | {

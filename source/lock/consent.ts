@@ -16,7 +16,7 @@ export type LockEvidence = {
   readonly peer: HostAddress;
   /** Why its lock or its lock file can't be read; null if they can. */
   readonly problem: string | null;
-  /** Set if its lock is unread for another cause than silence, as when the config lacks the peer. */
+  /** Set if its lock is unread for another cause than silence, as when the peer is no known host. */
   readonly mayBeAlive?: true;
   /** Set if the host was asked only because a change names it. */
   readonly isOutsider?: true;

@@ -127,17 +127,11 @@ export function formatPosition({ step }: Pick<LockRecord, 'step'>): string {
 }
 
 /**
- * Sorts hosts as the console that began the change had them. The steps before the recorded one count as done, so with
- * the order of another config, some hosts would be left out. A record without an order changes nothing.
+ * Returns the hosts of a change, in the order in which it takes them; null if the record doesn't say. The steps before
+ * the recorded one count as done, so with other hosts or another order, some would be left out.
  */
-export const inRecordedOrder = <Host extends { readonly address: HostAddress }>(
-  hosts: readonly Host[],
-  { peers, order = [] }: LockRecord,
-): readonly Host[] => {
-  const ranks = new Map(order.map((position, rank) => [peers[position], rank]));
-  const rankOf = ({ address }: Host): number => ranks.get(address) ?? order.length;
-  return hosts.toSorted((a, b) => rankOf(a) - rankOf(b));
-};
+export const recordedHosts = ({ peers, order }: LockRecord): readonly HostAddress[] | null =>
+  order?.length ? order.flatMap((position) => peers[position] ?? []) : null;
 
 /** Returns the peers that were missing when a person continued without a majority. */
 export const excludedPeers = ({ peers, survivors }: LockRecord): readonly HostAddress[] =>

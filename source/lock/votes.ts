@@ -47,7 +47,7 @@ type VoterState =
   | { readonly kind: 'held'; readonly by: LockRecord | null }
   | { readonly kind: 'left-behind'; readonly record: LockRecord }
   | { readonly kind: 'broken'; readonly why: string }
-  /** `unknown`: the peer may be alive, but this account can't read its lock, or it isn't in the config. */
+  /** `unknown`: the peer may be alive, but this account can't read its lock, or it is no known host. */
   | { readonly kind: 'unknown' | 'unreachable'; readonly why: string };
 
 /**
@@ -74,7 +74,7 @@ export type LockDecision =
       /** Set if there are enough voters, but too few of them are members. */
       readonly ofMembers?: MemberCount;
       readonly missing: ReadonlyMap<HostAddress, string>;
-      /** Missing peers that may be alive: they answered, or they aren't in the config. */
+      /** Missing peers that may be alive: they answered, or they are no known hosts. */
       readonly unknown: readonly HostAddress[];
     };
 

@@ -5,7 +5,7 @@ import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { ViewChange } from '../findings/timeline/view-change.ts';
 import type { HistoryPart } from '../host/history.ts';
 import type { Sighting } from '../host/identity-record.ts';
-import type { HostAddress, Inventory } from '../host/inventory.ts';
+import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import type { RetryOptions } from '../ports.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */
@@ -78,6 +78,8 @@ export interface Session {
   readLog(id: HostAddress): void;
   /** Watches the hosts of this inventory from now on. */
   setInventory(inventory: Inventory): void;
+  /** Gives a host its settings, for which it has waited as `unresolved`. */
+  setLogin(host: HostConfig): void;
   /** Sets the change that runs now, here or on another console, so that its effects on its target are no findings. */
   setChange(change: RunningChange | null): void;
   /** Tells what the lock says of planned work, if anything. */

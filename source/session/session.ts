@@ -14,6 +14,7 @@ import type { RetryOptions } from '../ports.ts';
 import { waitForCondition } from './emitter.ts';
 import type { Session } from './model.ts';
 import { type HistoryReader, watchHistories } from './polling/history.ts';
+import { awaitsLogin, searchHosts } from './polling/host-search.ts';
 import type { PollingParts } from './polling/poll-once.ts';
 import { type HostPoller, startPolling } from './polling/polling.ts';
 import { createAlarmGate } from './view/alarm-gate.ts';
@@ -59,7 +60,7 @@ const logLines = 40;
 const defaultReadInterval = ({ interval, hosts }: Inventory): Millis =>
   Math.max(15_000, interval * 5, Math.min(45_000, hosts.length * 300));
 
-/** Whether a host of the config is no member of the cluster. */
+/** Whether a host is no member of the cluster. */
 const isSpare = ({ outside }: ClusterView, id: HostAddress): boolean =>
   outside.some(({ peer }) => peer.address === id);
 
@@ -150,6 +151,37 @@ export const openSession = (parts: SessionParts): Session => {
     if (saved && saved.wall > (traffic?.wall ?? 0)) traffic = saved;
   };
 
+  const watchHosts = (next: Inventory): void => {
+    hosts.setHosts(next.hosts);
+    // Creating a poller registers the host with the connections, so that a request for it fails as unsent.
+    for (const peer of next.hosts.filter(awaitsLogin)) parts.pollerOf(peer);
+    polling.setHosts(next.hosts.filter((peer) => !awaitsLogin(peer)));
+    store.update({ inventory: next });
+  };
+
+  const setInventory = (next: Inventory): void => {
+    watchHosts(next);
+    store.publish({});
+    timer.rebuildSoon();
+  };
+
+  const setLogin = (resolved: HostConfig): void => {
+    if (isStopped) return;
+    const { inventory: current } = snapshot();
+    const isAwaited = (host: HostConfig) =>
+      host.address === resolved.address && host.unresolved !== undefined;
+    setInventory({ ...current, hosts: current.hosts.map((host) => (isAwaited(host) ? resolved : host)) });
+  };
+
+  /** Watches the members that the view lacks, and returns whether there are any. */
+  const followMembers = (view: ClusterView): boolean => {
+    const update = searchHosts(snapshot().inventory, view);
+    if (update === null) return false;
+    watchHosts(update.inventory);
+    for (const login of update.logins) void login.then(setLogin);
+    return true;
+  };
+
   const rebuild = (): void => {
     const now = clock.now();
     takeNewerTraffic(now);
@@ -167,6 +199,7 @@ export const openSession = (parts: SessionParts): Session => {
       });
     let view = build();
     if (records.update(previous, view, store.isSettled(view))) view = build();
+    if (followMembers(view)) view = build();
     // A plan or a change of this console needs each answer at once.
     const mayWait = store.isSettled(previous) && !isOpening() && !polling.isForChange();
     if (mayWait && alarms.holdsBack(previous, view)) return;
@@ -240,12 +273,8 @@ export const openSession = (parts: SessionParts): Session => {
       });
     },
     readLog: (id) => void readUnitLog(store, id, pollers.get(id)),
-    setInventory: (next) => {
-      hosts.setHosts(next.hosts);
-      polling.setHosts(next.hosts);
-      store.publish({ inventory: next });
-      timer.rebuildSoon();
-    },
+    setInventory,
+    setLogin,
     setChange: (next) => {
       const isNews = change.set(next);
       if (!isNews) return;

@@ -121,10 +121,13 @@ export const createFleet = (
       close: () => Promise.all([connection.close(), spare.close()]),
     };
   };
-  const connectTo = (peer: HostConfig): HostAccess =>
-    peer.routes && verify
+  const connectTo = (peer: HostConfig): HostAccess => {
+    const logins = peer.routes?.map(({ login }) => login) ?? [peer];
+    if (peer.isFound) for (const login of logins) parts.passwords.found(formatDestination(login));
+    return peer.routes && verify
       ? connectByRoutes(peer, peer.routes, { connectTo: connectBySettings, verify, clock })
       : connectBySettings(peer);
+  };
   const initialHosts = inventory.hosts.map((peer) => ({ address: peer.address, access: connectTo(peer) }));
   const hosts = new Map(initialHosts.map(({ address, access }) => [address, access]));
   const userByAddress = new Map(inventory.hosts.map(({ address, user }) => [address, user]));

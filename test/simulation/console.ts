@@ -1,7 +1,7 @@
 import { resolveParams } from '../../source/cli/change/resolve-params.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
-import type { HostConfig } from '../../source/host/inventory.ts';
+import type { HostConfig, ListedPeer } from '../../source/host/inventory.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
@@ -86,14 +86,19 @@ export const openConsole = ({
   const configOf = (address: string) =>
     inventoryPeer({ address, host: loginOf(address), ...settingsOf?.(address) });
   const hosts = configured.map(configOf);
+  const findLogin = async ({ entry }: ListedPeer) =>
+    inventoryPeer({ address: entry, host: entry, ...settingsOf?.(entry) });
+  /** A member that was found is reached through another one, if its entry of PEERS leads nowhere from here. */
+  const loginThroughPeer = (entry: string) =>
+    routes.find(({ host }) => host.words.includes(entry))?.host.calledBy('login');
   const session = openSession({
-    inventory: { cluster, color: null, readOnly: false, interval, quiet: 0, hosts },
+    inventory: { cluster, color: null, readOnly: false, interval, quiet: 0, hosts, findLogin },
     clock,
     hasLabels,
     // A bad day is mostly waiting, in which each view is like the last.
     idleInterval: readsAuditLogs ? 4_000 : undefined,
     pollerOf: (peer) => {
-      logins.set(peer.address, peer.host);
+      logins.set(peer.address, (peer.isFound && usesLogins && loginThroughPeer(peer.host)) || peer.host);
       return createHostPoller(
         {
           shell: ssh(peer.address),

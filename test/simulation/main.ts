@@ -10,6 +10,7 @@ import { generateReturns } from './returns/generate.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
 import { type Group, type Player, type RunResult, search } from './search.ts';
 import { generateServices } from './services/generate.ts';
+import { withStaleConfigs } from './stale-configs.ts';
 
 const whole = (least: number, most: number) => (text: string) => {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
@@ -106,7 +107,7 @@ const simulate = async (players: readonly Player[]): Promise<readonly [code: num
     {
       seed,
       runs,
-      draw: (at) => withReadingTime(draw(at)),
+      draw: (at) => withStaleConfigs(withReadingTime(draw(at))),
       stopsAtFirst: plant !== undefined,
       onViolation: (at, invariant) => console.error(`Seed ${at} violates ${invariant}.`),
     },

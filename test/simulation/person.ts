@@ -5,8 +5,6 @@ import type { Random } from '../../source/demo/world/random.ts';
 import { hookPath } from '../../source/host/hooks.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
-import { followNewPeers } from '../../source/session/new-peers.ts';
-import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
 import { type InOwnWords, LiteralOperator } from './bad-day/operator.ts';
 import type { Wish } from './changes.ts';
 import type { Console } from './console.ts';
@@ -41,6 +39,8 @@ export type Site = Cluster & {
   readonly hasServices: boolean;
   /** Whether the run has the trait `returns`. */
   readonly hasReturns: boolean;
+  /** Whether the run has the trait `stale`. */
+  readonly hasStaleConfigs: boolean;
   readonly isHasty: boolean;
   readonly isPatient: boolean;
   /** Returns when the last fault so far is over. */
@@ -134,6 +134,17 @@ export class Person {
     return [...new Set([...listed, ...more.map(({ address }) => address)])];
   }
 
+  /** Returns the hosts that a stale config still has: every second or third, and one peer that can be reached. */
+  #asOutdated(addresses: readonly string[]): readonly string[] {
+    const { hosts, history, hasStaleConfigs } = this.#site;
+    const wayIn = hosts.findLast(({ weaver, address }) => weaver && history.members.has(address));
+    if (!hasStaleConfigs || this.#hasEditedConfig || wayIn === undefined) return addresses;
+    const step = 2 + (this.name.charCodeAt(0) % 2);
+    return addresses.filter(
+      (address, at) => address === wayIn.address || (at + this.name.length) % step === 0,
+    );
+  }
+
   /** Makes a change, if one is given, and then does what the screens say. */
   followScreens(wish?: Wish): void {
     void this.#do(async (console) => {
@@ -176,7 +187,7 @@ export class Person {
     this.#jobs.push(job);
     if (this.console !== null) return;
     const { connect, history, isLiteral, tap, log, onEntry } = this.#site;
-    const addresses = this.#knownAddresses();
+    const addresses = this.#asOutdated(this.#knownAddresses());
     const knowsMove =
       this.name === 'cleo' ||
       (isLiteral && this.name === 'dora') ||
@@ -192,11 +203,6 @@ export class Person {
       onEntry: (entry) => onEntry(this, entry),
     });
     this.console = console;
-    if (this.#site.hasColleague && addresses.length < this.#site.hosts.length)
-      followNewPeers(console.session, async ({ entry }) => {
-        const address = this.#wordFor(entry);
-        return inventoryPeer({ address, host: address });
-      });
     for (let next = this.#jobs.shift(); next; next = this.#jobs.shift()) {
       this.obstacle = await next(console);
       if (this.obstacle !== null) log.say(`${this.name} gives up. ${this.obstacle}`);

@@ -223,6 +223,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     isLiteral: traits.includes('literal'),
     hasColleague: traits.includes('colleague'),
     hasServices: traits.includes('services'),
+    hasStaleConfigs: traits.includes('stale'),
     isHasty: traits.includes('hasty'),
     isPatient: traits.includes('patient'),
     hasReturns: traits.includes('returns'),

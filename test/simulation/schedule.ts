@@ -194,6 +194,7 @@ export type Event = {
  * - `colleague`: with `literal`, each `seen:calm` is a round in the cluster's life, and `true-advice` must hold.
  * - `services`: operators wait for applications, and the run ends with its change.
  * - `returns`: with `services`, each maintenance has a reboot, and `cause-named` and `no-alarm` must hold.
+ * - `stale`: each config lacks some of the peers.
  * - `sluggish`: a reading of a host takes up to 1.5 s, and shows the host at some instant of that time.
  * - `hasty`: operators may answer a question that is asked ahead of its step.
  * - `patient`: operators wait for 90 s before they pause a change that is stuck.
@@ -211,6 +212,7 @@ const traits = [
   'colleague',
   'services',
   'returns',
+  'stale',
   'sluggish',
   'hasty',
   'patient',

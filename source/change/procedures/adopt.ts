@@ -16,7 +16,7 @@ import { lookUpHost, readableHosts, resolvePeerList } from '../checks/host-looku
 import { canRunAsRoot, warnIfUnreachable } from '../checks/hosts.ts';
 import {
   adoptedPeerList,
-  allLinkedPeersInConfig,
+  allLinkedPeersKnown,
   automaticAdoption,
   completePeerList,
   hostAdoptionPlanner,
@@ -183,7 +183,7 @@ const buildChecklist = ({ id: runId, members }: ProcedureInput): Checklist => {
             readableHosts(context, ids).flatMap((id) => canRunAsRoot(id)),
           ),
         ),
-        allLinkedPeersInConfig(ids),
+        allLinkedPeersKnown(ids),
         warnOfUnlistedOwners(ids),
         noPartition(ids),
         sameRing(ids, { orNone: true }),

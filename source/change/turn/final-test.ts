@@ -5,7 +5,6 @@ import { describeGaps } from '../../cluster/describe/gaps.ts';
 import { hasAddressConflict } from '../../cluster/ipam/quorum.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
-import { hostPart } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeMissingApplications, describeUncompared } from '../applications/problems.ts';
@@ -43,9 +42,7 @@ function describeUnprovedMembers(
     leftOutHosts.includes(id) && before.includes(id) && test.hosts.some((host) => host.id === id);
   const unseen = members.length > 1 ? members.filter((id) => !isSeen(context, id) && !isBack(id)) : [];
   const ofSeen = withoutHosts(test, unseen);
-  const leftOut = [...members.filter((id) => isSeen(context, id)), ...seenOutsideConfig(context)].filter(
-    (id) => test.hosts.every((host) => host.id !== id),
-  );
+  const leftOut = members.filter((id) => isSeen(context, id) && test.hosts.every((host) => host.id !== id));
   const reasons = [...describeUntested(ofSeen)];
   const isExplained = reasons.length > 0 || describeTrafficFaults(ofSeen, context).length > 0;
   if (!isExplained && ofSeen.hosts.length > 0 && trafficVerdict(ofSeen) !== 'ok')
@@ -57,27 +54,13 @@ function describeUnprovedMembers(
   return reasons;
 }
 
-/** Returns the entries of PEERS that the config lacks, and with which a peer has a link. */
-function seenOutsideConfig({ view }: CheckContext): readonly HostAddress[] {
-  const { count, hosts } = view.missingInConfig;
-  const links = view.reports.flatMap(({ report }) =>
-    report.connections.filter(({ state }) => state === 'established'),
-  );
-  return count > 0
-    ? hosts.filter((id) => links.some(({ address }) => hostPart(address) === hostPart(id)))
-    : [];
-}
-
 /** Says why a test doesn't prove that the containers of all these members can talk; nothing if it does. */
 function describeMissingProof(
   test: TrafficTest,
   members: readonly HostAddress[],
   { view }: CheckContext,
 ): readonly Message[] {
-  const { count, hosts: unconfigured } = view.missingInConfig;
-  const leftOut = [...members, ...(count > 0 ? unconfigured : [])].filter((id) =>
-    test.hosts.every((host) => host.id !== id),
-  );
+  const leftOut = members.filter((id) => test.hosts.every((host) => host.id !== id));
   const reasons: Message[] = [];
   if (leftOut.length > 0) reasons.push(msg`The traffic test left out ${listHosts(leftOut)}.`);
   if (trafficVerdict(test) !== 'ok') reasons.push(describeUnproved(test));

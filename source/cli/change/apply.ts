@@ -6,13 +6,14 @@ import { checkText, planDifferences } from '../../change/review/plan-differences
 import type { PlanDocument } from '../../change/review/plan-schema.ts';
 import { viewNames } from '../../cluster/describe/names.ts';
 import { loadPlan } from '../../disk/plan-file.ts';
+import type { Inventory } from '../../host/inventory.ts';
 import { sudoModeFor } from '../../remote/command.ts';
 import { isLocked, lockLine } from '../../session/change/lock-view.ts';
 import { STALE_PLAN } from '../../session/change/reviewed-plan.ts';
 import { clusterForChange, loadCluster, refuseReadOnly } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { configuredEntries, splitClusterWord, typedOptions } from '../cluster/cluster-argument.ts';
-import { withPoll } from '../cluster/connect.ts';
+import { withPoll, withSharedPoll } from '../cluster/connect.ts';
 import { print, requireTerminal } from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
 import { needsLogin } from '../find/find-host.ts';
@@ -105,19 +106,24 @@ const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
     explicit.cluster === undefined && explicit.peers === undefined && configuredEntries(explicit).length > 1;
   const options = isClusterAmbiguous ? { ...explicit, cluster: clean(plan.cluster, 100) } : given;
   const cluster = await loadCluster(options);
-  const { cluster: name, hosts } = cluster.inventory;
+  const { cluster: name } = cluster.inventory;
   const refuse = (why: string) =>
     new UsageProblem(`The plan is for ${clean(why, 300)}. Nothing was changed.`);
   if (name !== plan.cluster) throw refuse(`the cluster ${plan.cluster}, and this is ${name}`);
-  const hasCommonHost = plan.hosts.some((host) => hosts.some(({ address }) => address === host.address));
-  if (!hasCommonHost)
-    throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
+  const plannedAmong = ({ hosts }: Inventory) =>
+    plan.hosts.filter((host) => hosts.some(({ address }) => address === host.address)).length;
+  const inventory =
+    plannedAmong(cluster.inventory) === plan.hosts.length
+      ? cluster.inventory
+      : await withSharedPoll(cluster, (_view, _read, whole) => whole);
+  if (plannedAmong(inventory) === 0)
+    throw refuse(`another cluster with the name ${name}: this one has none of its hosts`);
   // The order of hosts decides where `weave prime` or `weave rmpeer` runs, and each config may have its own.
   const order = plan.hosts.map(({ address }) => address);
   const positionInPlan = (address: string) =>
     order.includes(address) ? order.indexOf(address) : order.length;
-  const ordered = hosts.toSorted((a, b) => positionInPlan(a.address) - positionInPlan(b.address));
-  return { cluster: { ...cluster, inventory: { ...cluster.inventory, hosts: ordered } }, options };
+  const ordered = inventory.hosts.toSorted((a, b) => positionInPlan(a.address) - positionInPlan(b.address));
+  return { cluster: { ...cluster, inventory: { ...inventory, hosts: ordered } }, options };
 };
 
 /** The result of comparing a saved plan with the cluster. */

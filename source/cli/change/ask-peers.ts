@@ -42,7 +42,7 @@ export type PeersAnswer = ChangeEvidence & { readonly view: ClusterView; readonl
 export const askCluster = (inventory: Inventory): Promise<PeersAnswer> =>
   withPoll(inventory, async (view, read) => {
     const [lock, ...logs] = await Promise.all([
-      readLock(inventory, view, read),
+      readLock(view, read),
       ...view.peers.flatMap(({ id, host: { peer, reading } }) =>
         reading?.kind === 'facts' ? readAuditLog(read(id), peer, reading, systemClock) : [],
       ),

@@ -153,7 +153,7 @@ const openConsoleForChange = async (
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
   // A half-done change can make this one look impossible, so a locked cluster opens anyway and shows its lock.
   const named = await findHostsForConsole(typed, words, cluster, async (view, read) =>
-    isLocked(await readLock(inventory, view, read)),
+    isLocked(await readLock(view, read)),
   );
   return open({ screen: 'change', request: { kind, ...named, reason } });
 };

@@ -55,10 +55,10 @@ export const withPlan = async <T>(
   // The target and the new hosts, without any `USER@`.
   const hostNames = hostWords(typed, cluster.inventory);
   const clusterWithNewHosts = await clusterForChange(kind, typedHosts, cluster);
-  const { inventory, params } = await followMovedHost(kind, typed.args, clusterWithNewHosts);
-  const connections = await connect(inventory);
-  const planAndWork = async (view: ClusterView, read: PlanParts['read']) => {
-    const lock = refuseNewerLock(await readLock(inventory, view, read));
+  const { inventory: named, params } = await followMovedHost(kind, typed.args, clusterWithNewHosts);
+  const connections = await connect(named);
+  const planAndWork = async (view: ClusterView, read: PlanParts['read'], inventory: Inventory) => {
+    const lock = refuseNewerLock(await readLock(view, read));
     const args = withImpliedArguments(kind, hostNames, typed.args, view);
     const prepared = await preparePlan(inventory, withLastTraffic(view, connections), {
       kind,
@@ -80,13 +80,17 @@ export const withPlan = async <T>(
  * Returns the inventory with which to plan. If the change gives a host a new address, the plan must read it there.
  * Finding that address resolves the parameters of the change, so they are returned too.
  */
-const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, movedHost }: Cluster) => {
+const followMovedHost = async (
+  kind: ChangeKind,
+  args: Arguments,
+  { inventory, movedHost }: Cluster,
+): Promise<{ readonly inventory: Inventory; readonly params?: StoredParams }> => {
   if (!procedures[kind].params?.addressChange) return { inventory };
-  const params = await withPoll(inventory, (view, read) =>
-    resolveParams(kind, args, { inventory, view, read }),
-  );
-  const change = addressChangeOf(kind, params);
-  return { params, inventory: change ? await withAddressChange(inventory, change, movedHost) : inventory };
+  return withPoll(inventory, async (view, read, whole) => {
+    const params = await resolveParams(kind, args, { inventory: whole, view, read });
+    const change = addressChangeOf(kind, params);
+    return { params, inventory: change ? await withAddressChange(whole, change, movedHost) : whole };
+  });
 };
 
 /** The change that `preparePlan` plans, and its means to read the hosts. */

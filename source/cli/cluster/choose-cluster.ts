@@ -62,7 +62,9 @@ export const clusterFromEntry = async (
 ): Promise<Cluster> => {
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
-  return { ...(await configuredCluster(path, name, config, configOverrides(options))), spares };
+  const cluster = { ...(await configuredCluster(path, name, config, configOverrides(options))), spares };
+  // A rehearsal may list real hosts, which it must never reach.
+  return options.isDemo ? filterHosts(cluster, () => true) : cluster;
 };
 
 /**
@@ -129,8 +131,8 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
 
 /** Returns the cluster once the ssh_config of all hosts is read. `late` lists the hosts that are still being read. */
 const waitForSshConfig = async (cluster: Cluster): Promise<Cluster> => {
-  const inventory = await withWaitClock('Reading ssh_config', cluster.whole());
-  return { ...cluster, inventory, late: [] };
+  const { hosts } = await withWaitClock('Reading ssh_config', cluster.whole());
+  return { ...cluster, inventory: { ...cluster.inventory, hosts }, late: [] };
 };
 
 /** Asks the cluster's host for its peers over SSH. Only a cluster that was named by a single host has `discover`. */
@@ -194,9 +196,14 @@ const addHostUnlessAlias = async (cluster: Cluster, word: string): Promise<Clust
   return addOrUpdateHost(cluster, withLoginOf(word, existingHost.address));
 };
 
+/** Returns the cluster with only some of its hosts. Whatever their files say, no other host is looked for. */
 const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
   ...cluster,
-  inventory: { ...inventory, hosts: inventory.hosts.filter(({ address }) => isKept(address)) },
+  inventory: {
+    ...inventory,
+    hosts: inventory.hosts.filter(({ address }) => isKept(address)),
+    findLogin: undefined,
+  },
 });
 
 /** Returns the cluster with only the named hosts. If none is named, it has all that the config doesn't mark spare. */

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { listedMembers } from '../../cluster/members/listed-members.ts';
+import { describeListedPeers, describeWayIn } from '../../cluster/members/listed-peers.ts';
 import { type ClusterConfig, type HostEntry, isAddress } from '../../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../../disk/inventory.ts';
 import { addCluster, addHost, moveHost } from '../../disk/save-config.ts';
@@ -16,12 +17,11 @@ import {
   withNewAddress,
   withNewPeer,
 } from '../../host/inventory.ts';
-import type { PeerFinder } from '../../session/new-peers.ts';
 import type { SharedAnswers } from '../../session/polling/shared-answers.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { requireDestination } from './destination.ts';
 import { type Discovery, planLogins } from './discovery.ts';
-import { entryToSave, hostFinders, resolvePlanned, sshConfig } from './host-logins.ts';
+import { entryToSave, hostFinders, loginFinder, resolvePlanned, sshConfig } from './host-logins.ts';
 
 /** What a change has learned about a new peer, for its entry in the config. */
 type NewPeer = {
@@ -50,11 +50,22 @@ export type Cluster = InventoryReading & {
   readonly moveHost: (change: AddressChange) => void;
   /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
-  /** Extends what `discover` has found by a peer that has joined since. Set only if a single host was named. */
-  readonly discoverPeer?: PeerFinder;
   /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
   readonly save?: (workingRouteTo?: (id: HostAddress) => Route['kind'] | undefined) => string;
 };
+
+/** Builds the inventory of the hosts that a person has named, with the means to log in to further members. */
+async function readNamedHosts(
+  name: string,
+  currentConfig: () => ClusterConfig,
+  overrides: Overrides,
+): Promise<InventoryReading> {
+  const reading = await readInventory(name, currentConfig(), overrides, sshConfig);
+  return {
+    ...reading,
+    inventory: { ...reading.inventory, findLogin: loginFinder(currentConfig, overrides) },
+  };
+}
 
 /** Builds the `Cluster` for an entry of the config file at `path`. */
 export const configuredCluster = async (
@@ -65,7 +76,7 @@ export const configuredCluster = async (
 ): Promise<Cluster> => {
   const { newEntry, ...finders } = hostFinders(() => config, overrides);
   return {
-    ...(await readInventory(name, config, overrides, sshConfig)),
+    ...(await readNamedHosts(name, () => config, overrides)),
     ...finders,
     moveHost: (change) => moveHost(path, name, change),
     addHost: (address, how) => addHost(path, name, newEntry(address), how?.clusterAddress),
@@ -138,7 +149,7 @@ export const clusterFromPeers = async (
     overrides,
     () => discovery,
   );
-  const reading = await readInventory(name, config, overrides, sshConfig);
+  const reading = await readNamedHosts(name, () => config, overrides);
 
   const cluster: Cluster = {
     ...reading,
@@ -173,23 +184,19 @@ export const clusterFromPeers = async (
   const discover = async (host: HostState) => {
     const listed = listedMembers(host);
     if (listed === null) return null;
-    discovery = await planLogins(
-      host,
-      listed,
-      { user: config.user, port: overrides.port ?? named.port, jump },
-      sshConfig,
-    );
-    config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
-    return { ...reading.inventory, entry, hosts: await resolvePlanned(config, discovery.hosts, overrides) };
+    const others = describeListedPeers(host, listed).filter((peer) => isAddress(peer.entry));
+    const given = { user: config.user, port: overrides.port ?? named.port, jump };
+    const planned = await planLogins(describeWayIn(host, listed), others, given, sshConfig);
+    // The named host keeps the login that was typed.
+    const itself = (address: string) => ({
+      entry: { address, ...(address !== named.host && { host: named.host }), ...planned.inherited },
+    });
+    const hosts = listed.members
+      .filter(isAddress)
+      .map((address) => planned.hosts.find((one) => one.entry.address === address) ?? itself(address));
+    discovery = { ...planned, hosts };
+    config = { ...config, hosts: hosts.map((one) => one.entry) };
+    return { ...reading.inventory, entry, hosts: await resolvePlanned(config, hosts, overrides) };
   };
-  const discoverPeer: PeerFinder = async (peer) => {
-    if (discovery === null || !isAddress(peer.entry)) return null;
-    const planned = await discovery.newPeer(peer);
-    const [host = null] = await resolvePlanned(config, [planned], overrides);
-    discovery = { ...discovery, hosts: [...discovery.hosts, planned] };
-    if (!config.hosts.some(({ address }) => address === peer.entry))
-      config = { ...config, hosts: [...config.hosts, planned.entry] };
-    return host;
-  };
-  return { ...cluster, discover, discoverPeer };
+  return { ...cluster, discover };
 };

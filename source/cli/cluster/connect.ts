@@ -6,6 +6,7 @@ import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import { createHostPoller } from '../../session/polling/host-poller.ts';
+import { withFoundHosts } from '../../session/polling/host-search.ts';
 import { pollOnce, verifyPeer } from '../../session/polling/poll-once.ts';
 import { createSharedAnswers, type SharedAnswers } from '../../session/polling/shared-answers.ts';
 import type { SessionParts } from '../../session/session.ts';
@@ -120,18 +121,22 @@ export const outsideHostReacher =
     return host;
   };
 
+/** What a command does with the view of one poll. `inventory` also has the members that were found. */
+type PolledWork<T> = (view: ClusterView, read: Connections['read'], inventory: Inventory) => T | Promise<T>;
+
 /**
  * Polls every host once, runs `work` on the result, and closes the connections. `wanted`: hosts to wait for, even if
  * they are spares.
  */
 export const withPoll = async <T>(
   hosts: Inventory | Connections,
-  work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
+  work: PolledWork<T>,
   ...wanted: readonly string[]
 ): Promise<T> => {
   const { parts, read, onReports } = 'parts' in hosts ? hosts : await connect(hosts);
   try {
-    return await work(await pollOnce(parts, wanted, onReports), read);
+    const view = await pollOnce(parts, wanted, onReports);
+    return await work(view, read, withFoundHosts(parts.inventory, view));
   } finally {
     await parts.close();
   }
@@ -146,12 +151,12 @@ export const withLastTraffic = (view: ClusterView, { parts }: Connections): Clus
 /** Like `withPoll`, but takes the answers that the command has just got, and keeps the new ones for it. */
 export const withSharedPoll = async <T>(
   { inventory, sharedAnswers }: AskedHosts,
-  work: (view: ClusterView, read: Connections['read']) => T | Promise<T>,
+  work: PolledWork<T>,
   ...wanted: readonly string[]
 ): Promise<T> => {
-  const rememberAndWork: typeof work = (view, read) => {
+  const rememberAndWork: typeof work = (view, ...rest) => {
     sharedAnswers?.remember(allHosts(view));
-    return work(view, read);
+    return work(view, ...rest);
   };
   return withPoll(await connect(inventory, undefined, { sharedAnswers }), rememberAndWork, ...wanted);
 };

@@ -1,18 +1,11 @@
 import { lookup } from 'node:dns/promises';
-import type { ListedMembers } from '../../cluster/members/listed-members.ts';
-import {
-  describeListedPeers,
-  type ListedPeer,
-  ownClusterAddresses,
-} from '../../cluster/members/listed-peers.ts';
 import { type HostEntry, isAddress, jumpSchema } from '../../disk/config-schema.ts';
 import { isIp, shortName } from '../../host/address.ts';
-import type { HostState } from '../../host/host-state.ts';
-import { formatHostPort, type Route } from '../../host/inventory.ts';
+import { formatHostPort, type ListedPeer, loginName, type Route, type WayIn } from '../../host/inventory.ts';
 import type { SshConfig, SshTarget } from '../../ssh/ssh-config.ts';
 
-// `weave-console HOST` opens a cluster without a config. That host, the named one, lists its peers in PEERS, often by
-// private addresses that this machine can't reach. Discovery plans which SSH logins to try for each of them.
+// A host that a person has named lists its peers in PEERS, often by private addresses that this machine can't reach.
+// Discovery plans which SSH logins to try for each of them.
 
 /** A way to reach a host, as a config entry that is not yet resolved against ssh_config. */
 export type PlannedRoute = Omit<Route, 'login'> & { readonly entry: HostEntry };
@@ -22,13 +15,11 @@ export type PlannedHost = { readonly entry: HostEntry; readonly routes?: readonl
 
 type LoginSettings = Pick<HostEntry, 'user' | 'port' | 'jump' | 'identity'>;
 
-/** How to reach the cluster of the one host that was named. */
+/** How to reach the peers that a named host lists. */
 export type Discovery = {
   readonly hosts: readonly PlannedHost[];
   /** The login settings of the named host. Hosts without settings in ssh_config inherit them. */
   readonly inherited: LoginSettings;
-  /** Plans the login to a peer that has joined since. */
-  readonly newPeer: (peer: ListedPeer) => Promise<PlannedHost>;
   /** Plans the login to a host that is no peer yet. */
   readonly newHost: (address: string) => Promise<PlannedHost>;
 };
@@ -91,33 +82,34 @@ const possibleAliases = ({ entry: address, nickname }: ListedPeer): readonly str
 };
 
 /** Whether the named host was reached at another address than the peers use for it. */
-const hasSeparateLogin = async (named: HostState, listed: ListedMembers): Promise<boolean> => {
-  const loginIps = await resolveHere(named.peer.host);
-  const clusterIps = ownClusterAddresses(named, listed);
+const hasSeparateLogin = async ({ login, entry, clusterIps }: WayIn): Promise<boolean> => {
+  const loginIps = await resolveHere(login.host);
   // Without IP addresses to compare, the login's host is compared with the host's own entry in PEERS.
-  if (loginIps.length === 0 || clusterIps.length === 0) return named.peer.host !== listed.itself;
+  if (loginIps.length === 0 || clusterIps.length === 0) return login.host !== entry;
   return !loginIps.some((ip) => clusterIps.includes(ip));
 };
 
 /**
- * Plans the logins to all members of a cluster. `named` is the host from the command line, and `listed` is its PEERS
- * list, in which `listed.itself` is its own address. Each other peer gets up to three routes: directly to its address
- * in PEERS, by its alias in ssh_config, and with the named host as a jump host.
+ * Plans the logins to the `peers` of the host `named`. Each gets up to three routes: directly to its address in PEERS,
+ * by its alias in ssh_config, and with the named host as a jump host. `given`: the settings from the config and the
+ * command line, which win over ssh_config.
  */
 export const planLogins = async (
-  named: HostState,
-  listed: ListedMembers,
-  cliSettings: Omit<SshTarget, 'host'>,
+  named: WayIn,
+  peers: readonly ListedPeer[],
+  given: Omit<SshTarget, 'host'> & { readonly identity?: readonly string[] },
   sshConfig: SshConfig,
 ): Promise<Discovery> => {
-  const { address: typedHost, user, port } = named.peer;
+  const { user, port } = named.login;
+  const typedHost = loginName(named.login);
+  const cliSettings = { user: given.user, port: given.port, jump: given.jump };
   const ssh = sshConfigQueries(sshConfig, cliSettings);
-  const peers = describeListedPeers(named, listed).filter(({ entry: address }) => isAddress(address));
   await ssh.learn([typedHost, ...peers.flatMap((peer) => [peer.entry, ...possibleAliases(peer)])]);
   // If ssh_config has settings for the other peers too, those of the named host are taken to be for it alone.
   const arePeersInSshConfig = peers.some(({ entry: address }) => ssh.hasSpecificSettings(address));
-  const inherited = arePeersInSshConfig ? {} : ssh.specificSettings(typedHost);
-  const hasSeparateLoginAddress = await hasSeparateLogin(named, listed);
+  const { identity, ...login } = arePeersInSshConfig ? {} : ssh.specificSettings(typedHost);
+  const inherited = { ...login, ...(identity && !given.identity && { identity }) };
+  const hasSeparateLoginAddress = await hasSeparateLogin(named);
 
   // To go through the named host, it becomes the last jump host.
   const namedHop = `${user}@${formatHostPort({ host: typedHost, port })}`;
@@ -125,7 +117,7 @@ export const planLogins = async (
   const jump = hasJump ? `${cliSettings.jump},${namedHop}` : namedHop;
   const jumpRoutes = (address: string): readonly PlannedRoute[] => {
     if (!jumpSchema.safeParse(jump).success) return [];
-    return [{ kind: 'jump', through: listed.itself ?? typedHost, entry: { address, ...inherited, jump } }];
+    return [{ kind: 'jump', through: named.entry ?? typedHost, entry: { address, ...inherited, jump } }];
   };
 
   /**
@@ -165,20 +157,9 @@ export const planLogins = async (
     return { entry, routes: [...byAlias, direct, ...jumpRoutes(address)] };
   };
 
-  const planMember = (address: string): PlannedHost | Promise<PlannedHost> => {
-    const peer = peers.find(({ entry: listedAddress }) => listedAddress === address);
-    if (peer !== undefined) return planPeer(peer);
-    // This is the named host itself, which keeps the login that was typed.
-    return { entry: { address, ...(address !== typedHost && { host: typedHost }), ...inherited } };
-  };
-
   return {
-    hosts: await Promise.all(listed.members.filter(isAddress).map(planMember)),
+    hosts: await Promise.all(peers.map(planPeer)),
     inherited,
-    newPeer: async (peer) => {
-      await ssh.learn([peer.entry, ...possibleAliases(peer)]);
-      return planPeer(peer);
-    },
     newHost: async (address) => {
       await ssh.learn([address]);
       const entry = { address, ...(!ssh.hasSpecificSettings(address) && inherited) };

@@ -1,10 +1,17 @@
+import { groupsBy, majorityOf } from '../../base/majority.ts';
 import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
 import { type Overrides, readInventory } from '../../disk/inventory.ts';
 import { parseDestination, parseHostPort } from '../../host/address.ts';
-import { type AddressChange, type HostConfig, type Route, withNewAddress } from '../../host/inventory.ts';
+import {
+  type AddressChange,
+  type HostConfig,
+  type Inventory,
+  type Route,
+  withNewAddress,
+} from '../../host/inventory.ts';
 import { createSshConfig } from '../../ssh/ssh-config.ts';
 import { requireDestination } from './destination.ts';
-import type { Discovery, PlannedHost } from './discovery.ts';
+import { type Discovery, type PlannedHost, planLogins } from './discovery.ts';
 
 // Works out how to log in to hosts. A `HostEntry` is a host as the config file has it. A `PlannedHost` adds the routes
 // to try, such as directly or through a peer. A `HostConfig` is complete, with ssh_config and the defaults applied.
@@ -50,21 +57,37 @@ export const entryToSave = (
   return route?.entry ?? entry;
 };
 
-/**
- * Returns a config entry for this address with the settings of the first host that is not reached through
- * another one.
- */
-const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry => {
+/** Returns the settings that most hosts have, of those that are not reached through another one. */
+const usualSettings = ({ hosts }: ClusterConfig): Omit<HostEntry, 'address'> => {
   const isBehindPeer = ({ jump = '' }: HostEntry) => {
     // `jump` is a chain of `[USER@]HOST[:PORT]`, separated by commas.
     const lastDestination = parseDestination(jump.split(',').at(-1) ?? '');
     const lastHop = parseHostPort(lastDestination.host).host;
     return hosts.some((host) => (host.host ?? host.address) === lastHop);
   };
-  const example = hosts.find((host) => !isBehindPeer(host)) ?? hosts[0];
-  // `host` is where SSH goes for the example itself, so it is not inherited.
-  return { ...example, host: undefined, address };
+  const direct = hosts.filter((host) => !isBehindPeer(host));
+  const examples = direct.length > 0 ? direct : hosts;
+  // `host` is where SSH goes for one host, so no other has it.
+  const settings = examples.flatMap(({ address: _, host: __, ...own }) => Object.entries(own));
+  const usual = groupsBy(settings, JSON.stringify).filter(
+    ({ length }) => length >= majorityOf(examples.length),
+  );
+  return Object.fromEntries(usual.map(([setting]) => setting));
 };
+
+const entryLikeOthers = (config: ClusterConfig, address: string): HostEntry => ({
+  ...usualSettings(config),
+  address,
+});
+
+/** Returns the function that works out the login of a member that was found in PEERS. */
+export const loginFinder =
+  (currentConfig: () => ClusterConfig, overrides: Overrides): NonNullable<Inventory['findLogin']> =>
+  async (peer, wayIn) => {
+    const config = { ...currentConfig(), ...usualSettings(currentConfig()) };
+    const { hosts } = await planLogins(wayIn, [peer], { ...config, ...overrides }, sshConfig);
+    return (await resolvePlanned(config, hosts, overrides))[0] as HostConfig;
+  };
 
 const withLogin = ({ entry, routes }: PlannedHost, login: Pick<HostEntry, 'user' | 'port'>): PlannedHost => ({
   entry: { ...entry, ...login },

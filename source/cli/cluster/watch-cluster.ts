@@ -9,7 +9,6 @@ import type { Faults } from '../../ports.ts';
 import { followLock } from '../../session/change/lock-view.ts';
 import { watchPeerLocks } from '../../session/lock/watch-lock.ts';
 import type { Session } from '../../session/model.ts';
-import { followNewPeers } from '../../session/new-peers.ts';
 import type { OverviewSource } from '../../session/overview/overview.ts';
 import { createHistoryReader } from '../../session/polling/history.ts';
 import { pollHostOnce } from '../../session/polling/poll-once.ts';
@@ -104,7 +103,7 @@ const copyToClipboard = (text: string): string => {
 
 /** Opens a session whose inventory is completed later: by discovered peers, and by hosts whose ssh_config is slow. */
 function openGrowingSession(
-  { inventory, discover, discoverPeer, late: hostsAwaitingSshConfig }: Cluster,
+  { inventory, discover, late: hostsAwaitingSshConfig }: Cluster,
   parts: Connections['parts'],
 ): Session {
   // Before discovery, the inventory has only the named host, followed by any hosts that a change is to add.
@@ -113,14 +112,7 @@ function openGrowingSession(
     session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
   const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, onDiscovered) : parts.pollerOf;
   const session: Session = openSession({ ...parts, pollerOf, hasLabels: true });
-  if (discoverPeer) followNewPeers(session, discoverPeer);
-
-  const replaceHost = (resolved: HostConfig): void => {
-    const current = session.snapshot().inventory;
-    const hosts = current.hosts.map((host) => (host.address === resolved.address ? resolved : host));
-    session.setInventory({ ...current, hosts });
-  };
-  for (const pending of hostsAwaitingSshConfig) void pending.then(replaceHost);
+  for (const pending of hostsAwaitingSshConfig) void pending.then(session.setLogin);
   return session;
 }
 
@@ -169,7 +161,7 @@ export const watchCluster = async (
   const lockViewer = watchPeerLocks(parts.clock);
   const readLockWithoutService = async () => {
     const now = session.snapshot();
-    return followLock(session, await readLock(now.inventory, now.view, connections.read, lockViewer));
+    return followLock(session, await readLock(now.view, connections.read, lockViewer));
   };
   const readLastRecord = () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
   const readCurrentLock = service?.lock ?? readLockWithoutService;

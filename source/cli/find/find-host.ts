@@ -119,9 +119,8 @@ const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
  * UsageProblem.
  */
 export const findTarget = async (kind: ChangeKind, word: string, cluster: AskedHosts): Promise<string> => {
-  const { inventory } = cluster;
-  if (isConfiguredAddress(word, inventory)) return word;
-  return withSharedPoll(cluster, (view) => resolveTarget(kind, word, inventory, view), word);
+  if (isConfiguredAddress(word, cluster.inventory)) return word;
+  return withSharedPoll(cluster, (view, _, inventory) => resolveTarget(kind, word, inventory, view), word);
 };
 
 /**
@@ -129,10 +128,12 @@ export const findTarget = async (kind: ChangeKind, word: string, cluster: AskedH
  * authentication or at the host key. The console then asks the login questions and calls `resolveTargetInConsole`.
  */
 export const findTargetForConsole: typeof findTarget = async (kind, word, cluster) => {
-  const { inventory } = cluster;
-  const resolve = (view: ClusterView) =>
-    needsLogin(view) ? word : resolveTarget(kind, word, inventory, view);
-  return isConfiguredAddress(word, inventory) ? word : withSharedPoll(cluster, resolve, word);
+  if (isConfiguredAddress(word, cluster.inventory)) return word;
+  return withSharedPoll(
+    cluster,
+    (view, _, inventory) => (needsLogin(view) ? word : resolveTarget(kind, word, inventory, view)),
+    word,
+  );
 };
 
 /**
@@ -145,11 +146,10 @@ export const findHostsForConsole = async (
   cluster: AskedHosts,
   isLocked: (view: ClusterView, read: Connections['read']) => Promise<boolean>,
 ): Promise<NamedHosts & { readonly args: Arguments }> => {
-  const { inventory } = cluster;
   const [first, ...more] = words;
   if (first === undefined) return { target: null, args };
-  if (more.length === 0 && isConfiguredAddress(first, inventory)) return { target: first, args };
-  const resolveAll = async (view: ClusterView, read: Connections['read']) => {
+  if (more.length === 0 && isConfiguredAddress(first, cluster.inventory)) return { target: first, args };
+  const resolveAll = async (view: ClusterView, read: Connections['read'], inventory: Inventory) => {
     if (needsLogin(view)) return { target: first, newHosts: more, args };
     const hosts = resolveHosts(kind, words, inventory, view);
     const chosen = chooseKind(kind, hosts, view);
@@ -176,5 +176,5 @@ export const findHostsNamed = async (word: string, cluster: AskedHosts): Promise
     routes?.some(({ login }) => login.host === word),
   );
   if (isIp(word) && !isLoginOfSomeRoute) return inventory.hosts.filter(({ host }) => host === word);
-  return withSharedPoll(cluster, (view) => hostsNamed(word, inventory.hosts, view), word);
+  return withSharedPoll(cluster, (view, _, { hosts }) => hostsNamed(word, hosts, view), word);
 };

@@ -17,7 +17,7 @@ import type { Outcome } from '../../remote/command.ts';
 import { readLockCommand } from '../../remote/lock/read.ts';
 import { quote } from '../../remote/quote.ts';
 import { createHistoryReader } from '../../session/polling/history.ts';
-import { viewWithRecords } from '../../session/polling/poll-once.ts';
+import { viewOfAllMembers } from '../../session/polling/poll-once.ts';
 import { openSession } from '../../session/session.ts';
 import { anonymizeSnapshot } from '../../snapshot/anonymize.ts';
 import { restoreLockOutcome, storedFacts, storedLock, storedReport } from '../../snapshot/answers.ts';
@@ -105,19 +105,21 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   await sleep(seconds * 1000);
   const seen = session?.snapshot().events ?? [];
   const disconnect = session?.stop ?? connections.parts.close;
-  const recordAll = async () => {
-    const recorded = await Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
-    const states = recorded.map(({ state }) => state);
-    return { recorded, view: await viewWithRecords(connections.parts, states) };
-  };
-  const { recorded, view } = await recordAll().finally(disconnect);
+  const answers = new Map<string, ReturnType<typeof recordHost>>();
+  let recorded: Awaited<ReturnType<typeof recordHost>>[] = [];
+  const view = await viewOfAllMembers(connections.parts, async (hosts) => {
+    for (const peer of hosts)
+      if (!answers.has(peer.address)) answers.set(peer.address, recordHost(peer, connections));
+    recorded = await Promise.all(hosts.flatMap(({ address }) => answers.get(address) ?? []));
+    return recorded.map(({ state }) => state);
+  }).finally(disconnect);
 
   const wall = connections.parts.clock.wall();
   const identityRecords = view.identities.sources.records;
   // The lock is judged from the recorded answers, without asking the hosts again.
   const lockAnswers = new Map(recorded.map(({ stored }) => [stored.address, restoreLockOutcome(stored)]));
   const replayingShell = (id: string) => ({ read: async () => lockAnswers.get(id) as Outcome });
-  const lock = await readLock(inventory, view, replayingShell);
+  const lock = await readLock(view, replayingShell);
   const records = lastChange ? [lastChange] : [];
   const traffic = loadLastTraffic(inventory);
   return removeSecrets({

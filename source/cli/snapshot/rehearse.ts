@@ -128,7 +128,7 @@ const runRehearseCommand = async ({ from, ...options }: Options): Promise<number
   // Replay the snapshot's stored answers, to see the real cluster and its lock as they were then.
   const replay = replaySnapshot(snapshot);
   const real = await withPoll(replay, (view) => view);
-  const lock = await readLock(replay.parts.inventory, real, replay.read);
+  const lock = await readLock(real, replay.read);
 
   print(`Building a copy of ${real.cluster}.`);
   const [{ startRehearsal }, { openConsole }] = await Promise.all([

@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { systemClock } from '../../disk/clock.ts';
 import { buildInventory } from '../../disk/inventory.ts';
+import { withoutLogin } from '../../host/inventory.ts';
 import { restoreLockOutcome, restorePoll, restoreReading } from '../../snapshot/answers.ts';
 import { formatSnapshotTime, type Snapshot } from '../../snapshot/format.ts';
 import type { Connections } from '../cluster/connect.ts';
@@ -23,11 +24,14 @@ export const snapshotOption = (): Option =>
 
 /** Returns connections whose hosts answer from a snapshot, while time stands still. There is no SSH behind them. */
 export const replaySnapshot = (snapshot: Snapshot): Connections => {
-  const storedHost = (id: string) => {
-    const host = snapshot.hosts.find(({ address }) => address === id);
-    if (host === undefined) throw new RangeError(`${id} is not in the snapshot`);
-    return host;
-  };
+  const notRecorded = {
+    kind: 'timeout',
+    layer: 'ssh',
+    unasked: true,
+    text: 'This snapshot lacks the host.',
+    help: 'Take a new snapshot, which will have every member.',
+  } as const;
+  const storedHost = (id: string) => snapshot.hosts.find(({ address }) => address === id);
   const hosts = snapshot.hosts.map(({ address, settings }) => ({
     address,
     ...Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined)),
@@ -42,11 +46,13 @@ export const replaySnapshot = (snapshot: Snapshot): Connections => {
           takenOn: snapshot.at.slice(0, 10),
           events: snapshot.events,
         },
+        findLogin: async (peer, wayIn) => withoutLogin(peer, wayIn, notRecorded),
       },
       clock: { ...systemClock, now: () => 0, wall: () => Date.parse(snapshot.at) },
       pollerOf: ({ address }) => {
-        const poll = restorePoll(storedHost(address));
-        const reading = restoreReading(storedHost(address));
+        const host = storedHost(address);
+        const poll = host ? restorePoll(host) : ({ kind: 'silent', at: 0, why: notRecorded } as const);
+        const reading = host ? restoreReading(host) : ({ kind: 'none', at: 0, why: notRecorded } as const);
         return {
           poll: async () => poll,
           read: async () => reading,
@@ -59,7 +65,12 @@ export const replaySnapshot = (snapshot: Snapshot): Connections => {
       close: async () => {},
     },
     // Besides its polls, a read-only console reads only the lock.
-    read: (id) => ({ read: async () => restoreLockOutcome(storedHost(id)) }),
+    read: (id) => ({
+      read: async () => {
+        const host = storedHost(id);
+        return host ? restoreLockOutcome(host) : { kind: 'unsent', why: notRecorded };
+      },
+    }),
     change: refuseChange,
   };
 };

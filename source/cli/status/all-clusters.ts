@@ -32,7 +32,7 @@ const verdictOf = ({ summary }: Checked): Verdict => summary.verdict ?? 'no-answ
 const checkCluster = async (path: string, entry: ConfigEntry, options: CommonOptions): Promise<Checked> => {
   try {
     const cluster = await clusterFromEntry(path, entry, { ...options, cluster: entry.name });
-    const status = await readStatus(await connect(await cluster.whole()));
+    const status = await readStatus(await connect({ ...cluster.inventory, ...(await cluster.whole()) }));
     return { summary: summarizeCluster(status), status };
   } catch (error) {
     if (!(error instanceof UsageProblem)) throw error;

@@ -88,7 +88,7 @@ export const readStatus = (connections: Connections, test?: TrafficRequest): Pro
       saveLastTraffic(inventory, traffic);
       view = { ...view, traffic };
     }
-    const lock = await readLock(inventory, polled, read);
+    const lock = await readLock(polled, read);
     return { view: withRunningChange(view, lock), lock, clock };
   });
 

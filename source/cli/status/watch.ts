@@ -60,7 +60,7 @@ export const watchStatus = (session: Session, read: Connections['read'], asJson:
     if (now - lockReadAt < lockInterval) return;
     lockReadAt = now;
     if (asJson || isFirstOutput) lastTraffic = loadLastTraffic(inventory);
-    void readLock(inventory, view, read, lockViewer).then(onLockRead);
+    void readLock(view, read, lockViewer).then(onLockRead);
   };
 
   const update = (): void => {

@@ -1,9 +1,6 @@
-import { listHosts } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
 import type { PeerRef } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Evidence } from '../identity/evidence.ts';
-import { findUnidentifiedHosts } from '../identity/identities.ts';
 import type { UnreachableOwner } from '../ipam/owners.ts';
 
 /** Formats a peer name with its nickname: `82:93:65:46:db:ca (h5)`. */
@@ -42,16 +39,4 @@ export function describeEvidence({ source, wall }: Evidence): string {
     case 'guess':
       return 'which is only a guess';
   }
-}
-
-/**
- * Returns the advice for entries of PEERS that match no host, while a host that has never answered may be one of them.
- * Returns null if there is no such host. `otherwise` is what to do if the config really lacks the entries.
- */
-export function doubtAboutUnmatchedEntries({ identities }: ClusterView, otherwise: string): Message | null {
-  const unidentified = findUnidentifiedHosts(identities);
-  if (unidentified.length === 0) return null;
-  const ifSo =
-    'If so, name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config.';
-  return msg`${listHosts(unidentified)} can't be read, and may be the same under another address. ${ifSo} If not, ${otherwise}.`;
 }

@@ -32,7 +32,9 @@ export type Identity = {
 export type Identities = {
   readonly sources: Sources;
   readonly directory: PeerDirectory;
-  /** Returns a row for each host of the config. */
+  /** Returns each entry once that the running peers list, or all hosts if none runs. */
+  readonly entries: () => readonly string[];
+  /** Returns a row for each host. */
   readonly rows: () => readonly Identity[];
   /** Returns the peer of one row, without the cost of building them all. It may be a guess. */
   readonly peerOf: (id: HostAddress) => NamedPeer | null;
@@ -132,6 +134,7 @@ export function buildIdentities(
   return {
     sources,
     directory,
+    entries: located.index.entries,
     rows: lazy(() => buildRows(located, peerOf)),
     peerOf,
     byEntry,
@@ -160,8 +163,8 @@ export function reviseIdentities(identities: Identities, news: Partial<Sources>)
 }
 
 /**
- * Returns the hosts that have never answered, and that match no entry of PEERS. An entry that seems to be missing from
- * the config may be one of them, so adding it could list a host twice.
+ * Returns the hosts that have never answered, and that match no entry of PEERS. An entry that matches no host may be
+ * one of them.
  */
 export const findUnidentifiedHosts = ({ rows }: Identities): readonly HostAddress[] =>
   rows()

@@ -210,13 +210,13 @@ export const findWrongQuorum = (
 
 /** Says why prime can never finish, if observers leave too few peers that vote; otherwise null. */
 export function describeLackOfElectors(view: ClusterView) {
-  const { peers, space, quorum, missingInConfig } = view;
+  const { peers, space, quorum } = view;
   if (space.rings.length > 0) return null;
   const electors = primeElectors(view);
   const observers = fixedPeers(view).flatMap(({ id }) => (electors.includes(id) ? [] : id));
   const facts = peers.find(({ id }) => id === electors[0])?.host.lastReading?.facts;
   const needed = majorityOf(configuredConsensus(facts) ?? quorum.mesh.configured);
-  const votes = electors.length + missingInConfig.count;
+  const votes = electors.length;
   if (observers.length === 0 || votes >= needed) return null;
   return {
     observers,

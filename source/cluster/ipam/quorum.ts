@@ -64,11 +64,9 @@ export function shownMajority(view: ClusterView): MeshMajority {
   const withNewHost = majorityWithNewHost(view);
   const leaving = leavingPeer(view);
   if (withNewHost !== quorum.mesh || leaving === undefined || peers.length === 1) return withNewHost;
-  const { cliques, configured } = quorum.mesh;
   return meshMajority(
     peers.filter((peer) => peer !== leaving),
-    cliques,
-    configured - peers.length,
+    quorum.mesh.cliques,
   );
 }
 
@@ -104,36 +102,14 @@ function majorityWithNewHost({
   return { ...mesh, connected, configured, majority, majorityState };
 }
 
-/**
- * Counts the non-members that have a link to a group.
- * It goes by links, since weave lists a lost peer for some seconds.
- */
-const countLinkedNonMembers = (group: readonly string[], peers: readonly PeerView[]): number => {
-  const members = new Set(peers.map(({ name }) => name));
-  const reports = peers
-    .filter(({ id }) => group.includes(id))
-    .flatMap(({ host }) => currentReport(host) ?? []);
-  const linked = reports.flatMap((report) => [...linkedPeerNames(report)]);
-  return new Set(linked.filter((name) => !members.has(name))).size;
-};
-
-/**
- * Works out whether a majority of the peers is connected. `cliques` are the groups of members that see each other.
- * `notInConfig` counts the non-members: peers that the hosts' PEERS lists name, but this console's config lacks. They
- * are never polled, so they count for a group only if one of its members reports a link to them.
- */
+/** Works out whether a majority of the peers is connected. `cliques` are the groups of members that see each other. */
 export function meshMajority(
   peers: readonly PeerView[],
   cliques: readonly (readonly string[])[],
-  notInConfig: number,
 ): MeshMajority {
   const counted = new Set(peers.map(({ id }) => id));
-  const groups = cliques.map((group) => {
-    const nonMembers = notInConfig === 0 ? 0 : Math.min(notInConfig, countLinkedNonMembers(group, peers));
-    return { nonMembers, size: group.filter((id) => counted.has(id)).length + nonMembers };
-  });
-  const connected = Math.max(0, ...groups.map(({ size }) => size));
-  const configured = peers.length + notInConfig;
+  const connected = Math.max(0, ...cliques.map((group) => group.filter((id) => counted.has(id)).length));
+  const configured = peers.length;
   const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
 
@@ -144,10 +120,8 @@ export function meshMajority(
   // Peers that don't answer us may still be connected, so the majority is `lost` only if both best cases fall short.
   // First case: every silent peer that another peer sees belongs to the largest group.
   const sizeIfJoined = connected + silentPeers.filter(({ seenBy }) => seenBy.length > 0).length;
-  // Second case: all silent peers and the remaining non-members form a group of their own.
-  const otherNonMembers = notInConfig - Math.max(0, ...groups.map(({ nonMembers }) => nonMembers));
-  const sizeIfSeparate = silentPeers.length + otherNonMembers;
-  const largestPossibleGroup = Math.max(sizeIfJoined, sizeIfSeparate);
+  // Second case: all silent peers form a group of their own.
+  const largestPossibleGroup = Math.max(sizeIfJoined, silentPeers.length);
 
   let majorityState: MeshMajority['majorityState'] = 'unknown';
   if (connected >= majority) majorityState = 'held';

@@ -16,7 +16,7 @@ export type ListedMembers = {
 };
 
 /** Returns the entries of a host's PEERS, or else the addresses that its weave dials, without ports. */
-const listedEntries = ({ lastReport, lastReading }: HostState): readonly string[] => {
+export const listedEntries = ({ lastReport, lastReading }: HostState): readonly string[] => {
   const configuredList = launchPeers(lastReading?.facts);
   const entries = configuredList?.length ? configuredList : (lastReport?.report.targets ?? []);
   return entries.map((entry) => entry.replace(/:\d+$/, ''));

@@ -56,7 +56,7 @@ export const hostsForChange = (
 
 /**
  * Returns the hosts that count towards the majority for the maintenance lock: those that PEERS makes members, and every
- * other entry in their PEERS, even if the config lacks it. A member that doesn't answer may have missed a removal, so its
+ * other entry in their PEERS, even if it is no known host. A member that doesn't answer may have missed a removal, so its
  * last PEERS doesn't give a vote to a host that is known to be no member.
  *
  * Stages have no say here. Two consoles exclude each other only if they count alike, so this rule must never change.
@@ -105,8 +105,8 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
   return [...members, ...returned];
 });
 
-/** Returns the entries of a minority's PEERS that mean no host of the config, but a peer that is linked. */
-function listedStrangers({ peers, reports, identities, missingInConfig }: ClusterView): readonly string[] {
+/** Returns the entries of a minority's PEERS that mean no known host, but a peer that is linked. */
+function listedStrangers({ peers, reports, identities }: ClusterView): readonly string[] {
   const entries = new Set(
     peers.flatMap(({ host }) => launchPeers(currentHost(host).facts) ?? []).map(hostPart),
   );
@@ -117,12 +117,10 @@ function listedStrangers({ peers, reports, identities, missingInConfig }: Cluste
           state === 'established' && [hostPart(address), peer?.nickname].includes(entry),
       ),
     );
-  return [...entries].filter(
-    (entry) => identities.hostOf(entry) === null && !missingInConfig.hosts.includes(entry) && isLinked(entry),
-  );
+  return [...entries].filter((entry) => identities.hostOf(entry) === null && isLinked(entry));
 }
 
-/** Returns the hosts about which a sync would decide whether they are in or out, whether or not the config has them. */
+/** Returns the hosts about which a sync would decide whether they are in or out. */
 export const decidedBySync = (view: ClusterView): readonly HostAddress[] => [
   ...undecidedPeers(view),
   ...listedStrangers(view),

@@ -16,7 +16,6 @@ import { isFresh } from '../members/fresh-cluster.ts';
 import { findNewcomers, overruleNewcomers } from '../members/newcomers.ts';
 import { clockRule, consistencyRules, startAtBootRule } from './consistency-rules.ts';
 import { passwordInUseRule } from './password-rules.ts';
-import { findUnconfiguredPeers } from './peer-list-rules.ts';
 import { createRuleContext, type Rule } from './rule.ts';
 
 /** Rules that judge each host by itself, not by the majority. */
@@ -31,7 +30,7 @@ export function checkRules(
   reports: readonly HostReport[],
   previous: ClusterView | undefined,
   change: RunningChange | null,
-): Pick<ClusterView, 'results' | 'missingInConfig'> {
+): ClusterView['results'] {
   const { members, outside: nonMembers, identities, roster } = hosts;
   const memberIds = identities.directory.ids.filter((id) => !roster.observers.has(id));
   // A host that is joining or leaving is expected to differ, so it is left out.
@@ -59,10 +58,7 @@ export function checkRules(
   };
   // Weave need not start at boot while the cluster is still to be created.
   const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(hosts.ours));
-  return {
-    results: new Map(rules.map((rule) => [rule.id, resultsOf(rule)])),
-    missingInConfig: reusableView?.missingInConfig ?? findUnconfiguredPeers(context, memberIds),
-  };
+  return new Map(rules.map((rule) => [rule.id, resultsOf(rule)]));
 }
 
 /**

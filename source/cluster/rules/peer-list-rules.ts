@@ -154,32 +154,12 @@ export const activePeerListRule: Rule = {
       : compareLists(cluster, ids, dialledList).results,
 };
 
-/** The peers that the cluster lists, but that the config of this console doesn't have. */
-export type UnconfiguredPeers = {
-  /** The entries that match no member. */
-  readonly hosts: readonly string[];
-  /** How many more peers the list has than there are members. */
-  readonly count: number;
-  /** Where the list is from: PEERS in the files, or else the targets of the running peers. */
-  readonly by: 'files' | 'peers';
-};
-
-/** Finds the peers that the cluster lists, but that are not among the members `ids`. */
-export const findUnconfiguredPeers = (
+/** Finds the entries of the usual PEERS that are none of the members `ids`; null if no host's file has a list. */
+export const findOtherEntries = (
   cluster: RuleContext,
   ids: readonly HostAddress[],
-): UnconfiguredPeers => {
-  const files = compareLists(cluster, ids, (host) => nullIfEmpty(launchList(host))).expected;
-  const expected =
-    files ?? compareLists(cluster, ids, (host) => nullIfEmpty(dialledList(host))).expected ?? [];
-  const namesAnyMember = expected.some((entry) => ids.includes(entry));
-  const by = files === null ? 'peers' : 'files';
-  if (!namesAnyMember) return { hosts: [], count: 0, by };
-  const stableMembers = ids.filter((id) => !cluster.changing.includes(id));
-  return {
-    hosts: expected.filter((entry) => !ids.includes(entry)),
-    // An entry that matches no host may be a member under another name, so this can be less than `hosts.length`.
-    count: Math.max(0, expected.length - stableMembers.length),
-    by,
-  };
+): readonly string[] | null => {
+  const { expected } = compareLists(cluster, ids, (host) => nullIfEmpty(launchList(host)));
+  const namesAnyMember = expected?.some((entry) => ids.includes(entry));
+  return expected && (namesAnyMember ? expected.filter((entry) => !ids.includes(entry)) : []);
 };

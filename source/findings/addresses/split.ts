@@ -17,7 +17,7 @@ import {
 
 /**
  * One side of a split: peers that divided ("seeded") the IP range among themselves, and so form a separate cluster.
- * `text` names the side in a message, even if none of its peers is in the config.
+ * `text` names the side in a message, even if none of its peers answers.
  */
 type NamedSide = { readonly peers: readonly HostAddress[]; readonly text: Message };
 
@@ -68,8 +68,7 @@ const adviseOnSplit = (context: FindingContext, peersToReset: Message): Advice =
     return { remedy: 'Make no other change: the split is being healed.', suggestedChange: heal };
   if (findSides(context).length === 0)
     return {
-      remedy:
-        'Only one side answers here. Make SSH and weave work on the other side, with its hosts in the config. Then heal the split.',
+      remedy: 'Only one side answers here. Make SSH and weave work on the other side. Then heal the split.',
     };
   const kept = findLargestSide(context);
   if (kept)

@@ -135,7 +135,7 @@ const alreadyRemovedAdvice = ({ address, name }: RemovedPeer): Message =>
  * `possibleHosts` are members that never answered, and so may be the other owners.
  */
 const adviseOnDownOwners = (
-  { removed, peers, quorum, missingInConfig }: FindingContext,
+  { removed, peers, quorum }: FindingContext,
   owners: readonly UnreachableOwner[],
   { ownerHosts, possibleHosts }: Record<'ownerHosts' | 'possibleHosts', readonly HostAddress[]>,
 ): Advice => {
@@ -156,11 +156,6 @@ const adviseOnDownOwners = (
       suggestedChange,
     };
   const hosts = [...ownerHosts, ...possibleHosts];
-  const [entry, ...moreEntries] = hosts.length === 0 ? missingInConfig.hosts : [];
-  if (entry !== undefined && moreEntries.length < owners.length)
-    return {
-      remedy: msg`Fix the host or its network. If ${entry} is dead for good: ${consoleCommand('remove-dead', hostRef(entry))}.`,
-    };
   if (hosts.length > 1 && majorityState === 'held')
     return {
       remedy: msg`Fix the hosts or their network. If they are dead for good, remove one after the other: ${consoleCommand('remove-dead', hostRef(hosts[0]))}.`,

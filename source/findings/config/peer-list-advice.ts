@@ -18,7 +18,7 @@ import { type Advice, type FindingContext, type Member, repairOn } from '../find
 
 /**
  * Returns the advice to correct PEERS on these hosts by hand if wrong entries make `sync` impossible, or else null.
- * `sync` must lock a majority of all hosts that any PEERS names, and can only lock those in the console's config.
+ * `sync` must lock a majority of all hosts that any PEERS names, and can't lock those that only a minority lists.
  */
 export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddress[]): Message | null => {
   const hostsToLock = lockMembers(context);
@@ -26,10 +26,6 @@ export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddr
   const unlockable = hostsToLock.filter((id) => !configured.has(id));
   const canLockMajority = hostsToLock.length - unlockable.length >= majorityOf(hostsToLock.length);
   if (canLockMajority) return null;
-
-  // If these are all real peers, then PEERS is right, and it is the console's config that is incomplete.
-  const areAllRealPeers = unlockable.every((id) => context.missingInConfig.hosts.includes(id));
-  if (areAllRealPeers) return null;
   return msg`Correct PEERS on ${listHosts(ids)} by hand: with so many wrong entries, no change gets the lock.`;
 };
 

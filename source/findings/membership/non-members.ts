@@ -9,15 +9,16 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import { isRemovedAddress } from '../../cluster/members/queries.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
 import { stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
+import { hostPart } from '../../host/address.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { weaveOn } from '../../remote/typed-line.ts';
-import { hasRing } from '../../weave/peer-report.ts';
 import {
   adviceWithCommands,
   type FindingContext,
   findingAbout,
+  isSilentStranger,
   membersWhere,
   type RawFinding,
   type Spare,
@@ -26,9 +27,9 @@ import {
 } from '../finding.ts';
 import { reportRemovedStranger } from './removed-hosts.ts';
 
-// Findings about machines that run weave without being proper members. Three lists can disagree: the config of this
-// console, the variable PEERS with which each host starts weave, and the mesh of peers that are really linked.
-// A spare is a host of the config that is no member. Weave knows a peer by a unique `name` and by a `nickname`, which
+// Findings about machines that run weave without being proper members. Two lists can disagree: the
+// variable PEERS with which each host starts weave, and the mesh of peers that are really linked.
+// A spare is a host that is no member. Weave knows a peer by a unique `name` and by a `nickname`, which
 // is usually its host name.
 
 /** Reports that a host that is being added made a cluster of its own instead of joining. */
@@ -47,10 +48,7 @@ export const reportFailedJoin = (context: FindingContext) =>
     );
 
 /** Reports a host that was launched alone, and has divided the range by itself. */
-function reportLoneCluster({ quorum, missingInConfig, reports }: FindingContext, { id }: Spare) {
-  // A change needs all peers, which the console finds from any one of them.
-  const wayIn = missingInConfig.count > 0 && reports[0] ? ['--peers', reports[0].id] : [];
-  const command = (name: string) => consoleCommand(name, wayIn.length > 0 ? id : hostRef(id), ...wayIn);
+function reportLoneCluster({ quorum }: FindingContext, { id }: Spare) {
   return findingAbout([id], {
     id: 'not-in-peers',
     severity: 'critical',
@@ -58,9 +56,9 @@ function reportLoneCluster({ quorum, missingInConfig, reports }: FindingContext,
     because: `It was seeded apart from the ${plural(quorum.mesh.configured, 'peer')} in PEERS, so weave refuses a link. Both sides hand out the same addresses.`,
     remedy: adviceWithCommands(
       'Reset it, which takes its containers off the network. Then add it, if it is to be a peer:',
-      [command('reset'), command('add')],
+      [consoleCommand('reset', hostRef(id)), consoleCommand('add', hostRef(id))],
     ),
-    suggestedChange: suggestChange(resetPeer.kind, missingInConfig.count > 0 ? undefined : id),
+    suggestedChange: suggestChange(resetPeer.kind, id),
   });
 }
 
@@ -79,7 +77,7 @@ function noteUndeclaredObservers({ peers, roster }: FindingContext) {
   });
 }
 
-/** Reports hosts of the config on which weave runs although no PEERS names them. */
+/** Reports hosts on which weave runs although no PEERS names them. */
 export const reportUnlistedHosts = (context: FindingContext) => {
   const { spares, changing } = context;
   // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
@@ -124,24 +122,27 @@ const hasNamelessMember = ({ peers }: FindingContext): boolean => peers.some(({ 
 /** A peer in the mesh whose name is not that of a member or of a removed peer. Its address may be unknown (null). */
 type UnknownPeer = ReturnType<typeof findUnknownPeers>[number];
 
-/** Returns the peers in the mesh that are no host of the config, and that no other finding covers. */
+/** Returns the peers in the mesh that the console can't log in to, and that no other finding covers. */
 const findUnexplainedPeers = (context: FindingContext) => {
-  const { removed, peers, spares, missingInConfig, change, identities } = context;
-  const onlyInPeers = missingInConfig.hosts;
+  const { removed, peers, spares, change, identities } = context;
+  const entries = identities.entries().map(hostPart);
   const isExplained = (unknown: UnknownPeer): boolean => {
     const { name, nickname, address } = unknown;
     const isBeingAdded = addedHosts(change).some((id) => id === address || id === nickname);
     if (isBeingAdded) return true;
     const hasMoved = findMoves(context).some((move) => move.name === name);
     if (hasMoved) return true;
-    // `reportUnconfiguredPeers` covers those that are in PEERS.
-    const isInPeers = onlyInPeers.includes(address ?? '') || onlyInPeers.includes(nickname);
+    // One that is in PEERS is about to get its row.
+    const isInPeers = [address ?? '', nickname].some(
+      (word) => entries.includes(word) && identities.hostOf(word) === null,
+    );
     // A host without weave's data only shares the name of a peer that is linked from another address.
     const isNamesake = (id: string) =>
       address !== null &&
       identities.hostOf(address) !== id &&
       spares.some((one) => one.id === id && isReset(one));
-    return isInPeers || hostsThatMayBe(identities, unknown).some((id) => !isNamesake(id));
+    const isStranger = (id: string) => spares.some((one) => one.id === id && isSilentStranger(one));
+    return isInPeers || hostsThatMayBe(identities, unknown).some((id) => !isNamesake(id) && !isStranger(id));
   };
   const reports = peers.flatMap(({ report }) => report ?? []);
   const expectedNames = new Set([
@@ -151,18 +152,7 @@ const findUnexplainedPeers = (context: FindingContext) => {
   return findUnknownPeers(reports, expectedNames).filter((unknown) => !isExplained(unknown));
 };
 
-/** Whether each of `found` is in the PEERS of a member that has joined, and so has a ring. */
-const areListedByJoinedPeers = ({ peers }: FindingContext, found: readonly UnknownPeer[]): boolean => {
-  const entries = new Set(
-    peers.flatMap(({ facts, report }) => {
-      if (!report || !hasRing(report)) return [];
-      return launchPeers(facts) ?? [];
-    }),
-  );
-  return found.every(({ address, nickname }) => entries.has(address ?? '') || entries.has(nickname));
-};
-
-/** Reports live peers in the mesh that this console's config lacks. That is critical if PEERS surely lacks them too. */
+/** Reports live peers in the mesh that no PEERS names. That is critical unless one may be a member, or a list is unknown. */
 export const reportUnknownPeers = (context: FindingContext) => {
   const { removed = [], unknown = [] } = Object.groupBy(findUnexplainedPeers(context), ({ address }) =>
     isRemovedAddress(context.roster.decisions, address ?? '') ? 'removed' : 'unknown',
@@ -177,19 +167,16 @@ function adviceForStrangers({ roster }: FindingContext, found: readonly UnknownP
   const addresses = found.map(({ address }) => address ?? '');
   return addresses.every((address) => stageOnRecord(roster.decisions, address) === 'joining')
     ? msg`Its adding was not finished. To make it a peer: ${consoleCommand('add', ...addresses.map(hostRef))}.`
-    : 'Make no other change. Add it to the config, or stop weave there and disable its unit.';
+    : 'Make no other change. Stop weave there and disable its unit. If it is yours, and is to be a peer, add it.';
 }
 
 const reportStrangers = (
   context: FindingContext,
   found: readonly UnknownPeer[],
 ): RawFinding<'not-in-config'> | [] => {
-  const { missingInConfig } = context;
   if (found.length === 0) return [];
-  // `missingInConfig` goes by the PEERS of most hosts. Those hosts may not have joined yet, so ask the joined ones too.
-  const areAllListed = areListedByJoinedPeers(context, found);
-  const configCoversPeerLists = missingInConfig.by === 'files' && missingInConfig.hosts.length === 0;
-  const isSurelyUnlisted = configCoversPeerLists && !hasNamelessMember(context) && !areAllListed;
+  const isAnyListKnown = context.peers.some(({ facts }) => launchPeers(facts)?.length);
+  const isSurelyUnlisted = isAnyListKnown && !hasNamelessMember(context);
   return {
     id: 'not-in-config',
     severity: isSurelyUnlisted ? 'critical' : 'warning',
@@ -197,10 +184,8 @@ const reportStrangers = (
     subject: found.map(({ name }) => name),
     aliases: found.flatMap(({ name, nickname, address }) => [name, nickname, address ?? []].flat()),
     title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
-    because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
-    remedy: areAllListed
-      ? 'Add it to the config before any change: a running peer lists it in PEERS.'
-      : adviceForStrangers(context, found),
+    because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers, but no PEERS names it, and SSH doesn't reach it.`,
+    remedy: adviceForStrangers(context, found),
   };
 };
 

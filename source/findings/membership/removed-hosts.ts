@@ -101,13 +101,13 @@ function reportRunningHost(context: FindingContext, { id, host, report }: Spare)
 /** Without a log of its removal's end, a mark is more than a note: if the peer dies, it blocks `remove-dead` for good. */
 function reportOutdatedMark(
   { name, address, run, marked, isSettled }: OutdatedMark,
-  isInConfig: boolean,
+  isWatched: boolean,
 ): RawFinding<'removed-came-back'> {
-  const who = isInConfig ? hostRef(address) : name;
+  const who = isWatched ? hostRef(address) : name;
   return {
     id: 'removed-came-back',
     severity: isSettled ? 'info' : 'warning',
-    peers: isInConfig ? [address] : [],
+    peers: isWatched ? [address] : [],
     subject: [name],
     title: msg`${who} is marked as removed`,
     because: msg`The mark is out of date: ${who} has joined the peers again (${run}).`,
@@ -153,10 +153,7 @@ function describeUncomparedPeer(context: FindingContext, returned: ReturnedPeer)
     title: msg`${nameReturnedPeer(returned)} was removed as dead, and runs weave again`,
     because:
       "Its addresses can't be compared with those of the peers, so it is not known whether it has its old data.",
-    remedy:
-      address === NO_HOST
-        ? FIND_MACHINE
-        : msg`Check that the host is in the config, and that SSH and weave answer there. ${choice}`,
+    remedy: address === NO_HOST ? FIND_MACHINE : msg`Check that SSH and weave answer there. ${choice}`,
   } as const;
 }
 
@@ -164,17 +161,17 @@ function describeUncomparedPeer(context: FindingContext, returned: ReturnedPeer)
 const reportReturnedPeer = (
   context: FindingContext,
   returned: ReturnedPeer,
-  isInConfig: (id: HostAddress) => boolean,
+  isWatched: (id: HostAddress) => boolean,
 ): RawFinding<'removed-came-back'> => {
   const { name, address, at: removedAt, seenBy } = returned;
   const who = nameReturnedPeer(returned);
-  const peers = [...new Set([address, ...seenBy])].filter(isInConfig);
+  const peers = [...new Set([address, ...seenBy])].filter(isWatched);
   const finding = {
     id: 'removed-came-back',
     peers,
     culprits: [address],
     subject: [name],
-    ...(!isInConfig(address) && { aliases: [name, address] }),
+    ...(!isWatched(address) && { aliases: [name, address] }),
   } as const;
   if (returned.data === 'unknown') return { ...finding, ...describeUncomparedPeer(context, returned) };
   const day = removedAt === null ? '' : ` on ${new Date(removedAt).toISOString().slice(0, 10)}`;
@@ -187,11 +184,11 @@ const reportReturnedPeer = (
     severity: 'critical',
     title: msg`${who} is back with stale data`,
     because: `It was removed${day}, and its addresses belong to others now.`,
-    remedy: isInConfig(address)
+    remedy: isWatched(address)
       ? msg`Reset ${hostRef(address)} before any other change.`
       : msg`Make no other change. ${byHand}`,
     firstAid: stopByHand(address === NO_HOST ? `the machine of ${name}` : who),
-    suggestedChange: suggestChange(resetPeer.kind, isInConfig(address) ? address : undefined),
+    suggestedChange: suggestChange(resetPeer.kind, isWatched(address) ? address : undefined),
   };
 };
 
@@ -218,7 +215,7 @@ function reportRefusedHosts(context: FindingContext) {
     );
 }
 
-/** Reports a removed host that is linked, and that the config lacks. */
+/** Reports a removed host that is linked, and that SSH doesn't reach. */
 export const reportRemovedStranger = (
   context: FindingContext,
   { name, nickname, address, share }: ReturnType<typeof findUnknownPeers>[number],

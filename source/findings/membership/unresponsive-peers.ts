@@ -22,6 +22,7 @@ import {
   type FindingContext,
   findingAbout,
   findMember,
+  isSilentStranger,
   type Member,
   membersWhere,
   type RawFinding,
@@ -65,6 +66,29 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
   });
   const byFrequency = groupsBy(helps, String).sort(largestFirst);
   return byFrequency.map(([help]) => help).join(' ');
+}
+
+/** The setting of a host that helps if it is up, and yet SSH fails in this way. */
+const OWN_SETTING: Partial<Record<ConnectionProblemKind, string>> = {
+  auth: '"user": "USER"',
+  refused: '"port": PORT',
+  protocol: '"port": PORT',
+  dns: '"host": "ADDRESS FOR SSH"',
+  timeout: '"host": "ADDRESS FOR SSH"',
+  unreachable: '"host": "ADDRESS FOR SSH"',
+};
+
+/** Gives the entry for the config that would help a member which was found in PEERS, and is up. */
+function adviseOnOwnLogin(context: FindingContext, silent: readonly Member[]): Message {
+  const [entry] = silent.flatMap((member) => {
+    const { peer, poll } = member.host;
+    const isLoginAtFault =
+      peer.isFound && !peer.unresolved && poll?.kind === 'silent' && !appearsDown(member, context);
+    const setting = isLoginAtFault && poll.why.layer === 'ssh' && OWN_SETTING[poll.why.kind];
+    return setting ? { id: member.id, json: `{ "address": "${peer.address}", ${setting} }` } : [];
+  });
+  if (entry === undefined) return '';
+  return msg` ${hostRef(entry.id)} was tried with the login of the other hosts. If it needs its own, add ${entry.json} to "hosts" in your config.`;
 }
 
 const pollErrorText = (context: FindingContext, id: HostAddress | undefined): Message => {
@@ -252,7 +276,7 @@ export const reportSilentPeers = (context: FindingContext) => {
       title,
       ...more,
       because: msg`${pollErrorText(context, peers[0])}${seen}`,
-      remedy: msg`${helpFor(members.map(({ host }) => host.poll))}${adviseOnLostJumpPeer(members)}`,
+      remedy: msg`${helpFor(members.map(({ host }) => host.poll))}${adviseOnOwnLogin(context, members)}${adviseOnLostJumpPeer(members)}`,
     });
   };
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
@@ -277,7 +301,7 @@ export const reportSilentPeers = (context: FindingContext) => {
 };
 
 /**
- * Reports spares (hosts of the config that are no members) that SSH doesn't reach, but that a peer is linked with.
+ * Reports spares (hosts that are no members) that SSH doesn't reach, but that a peer is linked with.
  * Weave runs there, and whether it should can't be told without the host's own list of peers.
  * A silent spare without a link is not reported, since it may just be switched off.
  */
@@ -287,7 +311,8 @@ export const reportSilentLinkedSpares = (context: FindingContext) => {
   if (!context.spares.some(isSilent)) return [];
   const linked = linkedHosts(hosts, context.identities.hostOf, new Set(context.directory.ids));
   const unread = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
-  const silent = unread.filter(({ host }) => !hostKeyFault(host));
+  // `reportUnknownPeers` covers those that nobody has named.
+  const silent = unread.filter((spare) => !hostKeyFault(spare.host) && !isSilentStranger(spare));
   const noAnswer = findingAbout(silent, {
     id: 'unseen',
     title: msg`No answer from ${listHosts(silent)}`,

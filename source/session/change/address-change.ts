@@ -7,6 +7,7 @@ import {
   type HostConfig,
   type Inventory,
   withNewAddress,
+  withSuccessors,
 } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { waitForCondition } from '../emitter.ts';
@@ -35,7 +36,7 @@ export const withAddressChange = async (
     change,
     (old) => moved ?? withNewAddress(old, change),
   );
-  return { ...inventory, hosts };
+  return withSuccessors(inventory, hosts);
 };
 
 /**

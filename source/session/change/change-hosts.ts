@@ -38,18 +38,20 @@ export const participatingHosts = (session: Session, kind: ChangeKind): readonly
   return hostsForChange(procedures[kind].members, inventory, view);
 };
 
-/** Lets a session watch hosts that a planned change names and the config lacks, such as a host to add. */
+/** Lets a session watch hosts that a planned change names, such as a host to add. */
 export const createTemporaryHosts = (parts: ChangeServiceParts) => {
   const { session, clock } = parts;
   const temporaryHosts = new Set<HostAddress>();
   return {
-    /** Starts to watch `[USER@]HOST` if the config lacks it. Then waits for the PEERS files, also without a target. */
+    /** Starts to watch `[USER@]HOST` if it is new. Then waits for the PEERS files, also without a target. */
     prepare: async (target: HostAddress | null): Promise<void> => {
+      // It may be a member that has yet to be found.
+      if (findHostConfig(session, target) === null) await untilFilesRead(session, clock);
       // A weave peer name has the form of a MAC address, so SSH can't connect to it.
       if (target !== null && !isPeerName(target) && findHostConfig(session, target) === null) {
         const host = await parts.hostAt(target);
         const { inventory } = session.snapshot();
-        // Without its `USER@`, the host may be in the config after all.
+        // Without its `USER@`, the host may be known after all.
         if (findHostConfig(session, host.address) === null) temporaryHosts.add(host.address);
         session.setInventory({ ...inventory, hosts: withHostConfig(inventory.hosts, host) });
       }

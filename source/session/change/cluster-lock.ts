@@ -12,7 +12,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
-import { notInConfig } from '../lock/lock-effects.ts';
+import { unknownHost } from '../lock/lock-effects.ts';
 import { watchPeerLocks } from '../lock/watch-lock.ts';
 import { findHostConfig, untilFilesRead } from './change-hosts.ts';
 import { buildLockView } from './lock-view.ts';
@@ -88,7 +88,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
     await untilFilesRead(session, clock);
     const status = await lockClient.status(members(), members(), (id) => {
       const peer = findHostConfig(session, id);
-      if (peer === null) return notInConfig;
+      if (peer === null) return unknownHost;
       // The wait for a host that is off would keep the news of all others back.
       const poll = session.snapshot().view.peers.find((one) => one.id === id)?.host.poll;
       const isOff =

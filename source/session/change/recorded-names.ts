@@ -5,7 +5,7 @@ import type { Identities } from '../../cluster/identity/identities.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { hostPart } from '../../host/address.ts';
 import { currentReport } from '../../host/host-state.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { type HostAddress, type HostConfig, withSuccessors } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { loginInUse } from '../../host/routes.ts';
 import type { LockRecord } from '../../lock/record.ts';
@@ -101,30 +101,13 @@ export const hostsAsRecorded = (
   return result;
 };
 
-/**
- * Returns the addresses from which the new hosts of a change are linked, where this console lacks those hosts. The login
- * in the record may be in a network that only its writer reaches.
- */
-export function linkedNewHosts(
-  view: ClusterView,
-  { procedure, target, newHosts, step }: LockRecord,
-): readonly string[] {
-  const links = view.reports.flatMap(({ report }) => report.connections).filter(({ peer }) => peer !== null);
-  const isWatched = (word: string) => view.identities.hostOf(word) !== null;
-  return addedHosts(runningChange(procedure, target, newHosts)).flatMap((id) => {
-    const entry = hostPart(savedEntry(step?.notes ?? {}, id));
-    const isLinked = links.some(({ address }) => hostPart(address) === entry);
-    return entry !== id && isLinked && !isWatched(id) && !isWatched(entry) ? entry : [];
-  });
-}
-
 /** Makes a session call the hosts as a lock record does, and waits until they were read under those addresses. */
 export const adoptRecordedNames = async (session: Session, record: LockRecord): Promise<void> => {
   const { inventory, view } = session.snapshot();
   const hosts = hostsAsRecorded(inventory.hosts, view, record);
   const replaced = inventory.hosts.filter((host) => !hosts.includes(host)).map(({ address }) => address);
   if (replaced.length === 0) return;
-  session.setInventory({ ...inventory, hosts });
+  session.setInventory(withSuccessors(inventory, hosts));
   const isSettled = () =>
     allHosts(session.snapshot().view).every(
       (host) => !replaced.includes(host.peer.address) && wasRead({ host }),

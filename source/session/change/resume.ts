@@ -4,7 +4,7 @@ import { buildProcedureForCluster } from '../../change/planning.ts';
 import { type ChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import type { SavedState } from '../../change/saved-state.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
-import { inRecordedOrder, type LockRecord } from '../../lock/record.ts';
+import { type LockRecord, recordedHosts } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import type { Session } from '../model.ts';
 import { addressChangeOf } from './address-change.ts';
@@ -18,7 +18,7 @@ import {
   type StartResult,
   type TypedConsent,
 } from './model.ts';
-import { adoptRecordedNames, linkedNewHosts } from './recorded-names.ts';
+import { adoptRecordedNames } from './recorded-names.ts';
 import { withRecordedVoters } from './recorded-voters.ts';
 import { whyNotResumable } from './resumable.ts';
 import { startLockedChange } from './start.ts';
@@ -31,7 +31,7 @@ import { lockChangedMessage } from './take-lock.ts';
 type ResumeContext = {
   readonly parts: ChangeServiceParts;
   readonly clusterLock: ClusterLock;
-  /** Makes the session watch a host, also one that the config lacks. */
+  /** Makes the session watch a host, also one that is no member. */
   readonly prepareHost: ChangeService['prepare'];
   /** Makes the session watch a moved host at its new address. Does nothing without a move. */
   readonly followMovedHost: (change: AddressChange | undefined) => Promise<void>;
@@ -58,7 +58,7 @@ const resumedParams = async (
 };
 
 /**
- * Returns `USER@HOST` for a target outside the config that this same person named with a special SSH user, and
+ * Returns `USER@HOST` for a new host that this same person named with a special SSH user, and
  * otherwise `id` unchanged. A colleague who resumes the change logs in with their own user.
  */
 const withRecordedUser = (
@@ -75,17 +75,17 @@ const withRecordedUser = (
   return isSamePerson && isOutsideConfig && hasSpecialUser ? `${record.user}@${id}` : id;
 };
 
-/** Returns why the change can't go on with `hosts`, if any of them was not there at its start; otherwise null. */
-const whyHostsDiffer = (
+/** Returns why the change can't go on with these members, if any of them was not there at its start; otherwise null. */
+const whyMembersDiffer = (
   session: Session,
-  hosts: readonly HostConfig[],
+  members: readonly HostConfig[],
   record: LockRecord,
 ): string | null => {
-  const notInRecord = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
+  const notInRecord = members.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
   if (notInRecord.length === 0) return null;
-  const notInConfig = record.peers.filter((peer) => findHostConfig(session, peer) === null);
-  if (notInConfig.length > 0)
-    return `This change has ${notInConfig.join(' ')}, and the config here has ${notInRecord.join(' ')} instead. If that host has moved, correct its address in the config, and then resume.`;
+  const unmatched = record.peers.filter((peer) => findHostConfig(session, peer) === null);
+  if (unmatched.length > 0)
+    return `This change has ${unmatched.join(' ')}, and the config here has ${notInRecord.join(' ')} instead. If that host has moved, correct its address in the config, and then resume.`;
   return withUnlockAdvice(
     `${notInRecord.join(' ')} became a peer after ${record.who} started this, and was not checked.`,
   );
@@ -119,18 +119,15 @@ export const resumeUnfinishedChange = async (
 
   // 3. Watch the hosts of the change, under the addresses that the record has for them.
   await followMovedHost(addressChangeOf(kind, params));
-  for (const address of linkedNewHosts(session.snapshot().view, record)) await prepareHost(address);
   await adoptRecordedNames(session, record);
+  for (const peer of [target, ...newHosts]) await prepareHost(withRecordedUser(parts, peer, record));
   // Before weave runs, only the lock record says which hosts the new cluster has.
-  const isCreation = procedures[kind].members === 'new';
-  const namedHosts = isCreation ? record.peers : [target, ...newHosts];
-  for (const peer of namedHosts) await prepareHost(withRecordedUser(parts, peer, record));
-  const participants = isCreation
-    ? record.peers.map((peer) => findHostConfig(session, peer)).filter((config) => config !== null)
-    : participatingHosts(session, kind);
-  const hosts = inRecordedOrder(participants, record);
-  const hostProblem = whyHostsDiffer(session, hosts, record);
-  if (hostProblem !== null) return refuse(hostProblem, view);
+  const members = procedures[kind].members === 'new' ? null : participatingHosts(session, kind);
+  const memberProblem = members && whyMembersDiffer(session, members, record);
+  if (memberProblem) return refuse(memberProblem, view);
+  const recorded = recordedHosts(record) ?? members?.map(({ address }) => address) ?? record.peers;
+  for (const peer of recorded) await prepareHost(peer);
+  const hosts = recorded.flatMap((peer) => findHostConfig(session, peer) ?? []);
 
   // 4. Take the lock over, and go on at the recorded step.
   const { identities } = session.snapshot().view;

@@ -149,7 +149,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
       const why = whyCannotSend(state, peer, now());
       const folders = ports.get(peer)?.folders;
       if (why !== null || folders === undefined)
-        return { ok: false, why: why ?? `${peer} is not in the config` };
+        return { ok: false, why: why ?? `${peer} is no known host of the cluster` };
       // The peer runs the command only if its lease has this token, and its lock record starts with this prefix.
       const claim = { token: leaseToken(state.record), prefix: recordPrefix(state.record) };
       return { ok: true, wrap: (command) => fence(command, folders, claim) };

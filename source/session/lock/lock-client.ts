@@ -13,7 +13,7 @@ import {
   type TakeoverConsent,
 } from '../../lock/votes.ts';
 import { type HeldLock, startLock } from './held-lock.ts';
-import { type LockPorts, notInConfig, readPeerLock } from './lock-effects.ts';
+import { type LockPorts, readPeerLock, unknownHost } from './lock-effects.ts';
 
 // A takeover replaces records without a lease.
 
@@ -158,7 +158,7 @@ export const createLockClient = (
   status: (peers, members, read) => {
     const readAfresh: PeerLockReader = (peer) => {
       const peerPorts = ports.get(peer);
-      return peerPorts ? readPeerLock(peerPorts) : notInConfig;
+      return peerPorts ? readPeerLock(peerPorts) : unknownHost;
     };
     return readLockStatus(peers, members ?? peers, read ?? readAfresh);
   },

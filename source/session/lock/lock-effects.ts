@@ -28,14 +28,14 @@ export type LockPeerPorts = {
   readonly limitFactor?: () => number;
 };
 
-/** Looks up the `LockPeerPorts` of a peer by its address. A peer that isn't in the config has none. */
+/** Looks up the `LockPeerPorts` of a peer by its address. A voter that is no known host has none. */
 export type LockPorts = Pick<ReadonlyMap<HostAddress, LockPeerPorts>, 'get'>;
 
 /**
- * The lock state of a peer that is listed in PEERS but not in the config: unknown, since the console can't reach it.
+ * The lock state of a peer that only a minority's PEERS names: unknown, since the console has no login for it.
  * Such a peer still counts when the majority is computed.
  */
-export const notInConfig = { kind: 'unknown', why: 'it is not in the config' } as const;
+export const unknownHost = { kind: 'unknown', why: 'it is no known host of the cluster' } as const;
 
 /** Reads the lock of one peer. `token`: our own lease token, if we have one. */
 export const readPeerLock = async (
@@ -69,7 +69,7 @@ export const runLockEffect = (
   const peerPorts = ports.get(peer);
   if (peerPorts === undefined) {
     if (effect.kind !== 'ask') throw new Error(`the lock has no way to reach ${peer}`);
-    queueMicrotask(() => dispatch({ kind: 'seen', peer, peerLock: notInConfig }));
+    queueMicrotask(() => dispatch({ kind: 'seen', peer, peerLock: unknownHost }));
     return;
   }
   const purpose = { kind: record.procedure, change: record.id, step: record.step?.id };

@@ -2,20 +2,28 @@ import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { hostsInDoubt } from '../../cluster/identity/sightings.ts';
+import { awaitsIdentities } from '../../cluster/members/find-hosts.ts';
 import { hostsForChange } from '../../cluster/members/queries.ts';
 import { isIp } from '../../host/address.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import { type HostState, newHostState, type PollResult, updateHost } from '../../host/host-state.ts';
-import type { ExpectedPeer, HostConfig, Inventory } from '../../host/inventory.ts';
+import {
+  type ExpectedPeer,
+  type HostAddress,
+  type HostConfig,
+  type Inventory,
+  withHostConfig,
+} from '../../host/inventory.ts';
 import { awaitsFirstReading } from '../../host/peer-state.ts';
 import { wrongHostProblem } from '../../host/routes.ts';
 import type { IdentityStore } from '../../ports.ts';
 import type { RawAnswers } from './host-poller.ts';
+import { searchHosts } from './host-search.ts';
 import { chooseWitnesses, readLinkLogs } from './link-logs.ts';
 import type { HostPoller } from './polling.ts';
 
 // To poll a host is to fetch weave's report, which is quick. To read it is to run the slower script that collects its
-// facts. A spare is a host of the config that is no member of the cluster.
+// facts. A spare is a host that is no member of the cluster.
 
 /**
  * Fetches weave's report and the facts of one host, once and in parallel. `onPolled` gets the state before the facts.
@@ -68,7 +76,7 @@ export type PollingParts = {
 };
 
 /** Builds the view of hosts that were asked once. If one is missing, it first fetches the records of who that is. */
-export const viewWithRecords = async (
+const viewWithRecords = async (
   { inventory: { cluster, naming }, pollerOf, clock, identityStore }: PollingParts,
   hosts: readonly HostState[],
 ): Promise<ClusterView> => {
@@ -83,34 +91,54 @@ export const viewWithRecords = async (
 };
 
 /**
+ * Builds the view of a cluster from what `ask` says of its hosts. If they name further members, `ask` is called again,
+ * with those added.
+ */
+export async function viewOfAllMembers(
+  parts: PollingParts,
+  ask: (hosts: readonly HostConfig[]) => Promise<readonly HostState[]>,
+): Promise<ClusterView> {
+  let { inventory } = parts;
+  while (true) {
+    const view = await viewWithRecords(parts, await ask(inventory.hosts));
+    const update = searchHosts(inventory, view);
+    if (update === null) return view;
+    const logins = await Promise.all(update.logins);
+    inventory = { ...update.inventory, hosts: logins.reduce(withHostConfig, update.inventory.hosts) };
+  }
+}
+
+/**
  * How often to check whether only spares have yet to answer. Nobody waits for a spare that is switched off.
  */
 const spareCheckInterval: Millis = 1_500;
 
 /**
- * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is
+ * Polls and reads all hosts and further members once, and returns the view. It waits for each member, and each host that is
  * linked with one, until its own timeout. It waits for a spare only if that has answered, or may be an entry of PEERS
  * or one of `wanted`, which are addresses or names.
  * While all members are polled but readings are still awaited, `onReports` periodically gets a view without facts.
  */
-export const pollOnce = async (
+export const pollOnce = (
   parts: PollingParts,
   wanted: readonly string[] = [],
   onReports?: (view: ClusterView) => void,
 ): Promise<ClusterView> => {
   const { inventory, pollerOf, clock } = parts;
-  const { cluster, hosts, naming } = inventory;
-  const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
-  const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
+  const { cluster, naming } = inventory;
+  const states = new Map<HostAddress, HostState>();
   const statesWithoutFacts = new Map(states);
+  const polls = new Map<HostAddress, Promise<unknown>>();
+  const statesOf = (hosts: readonly HostConfig[], known = states) =>
+    hosts.map((host) => known.get(host.address) ?? newHostState(host));
+  const viewOf = (hosts: readonly HostState[]) => buildView(cluster, hosts, { now: clock.now(), naming });
 
-  const areNeededHostsRead = (): boolean => {
-    const current = view();
+  const areNeededHostsRead = (hosts: readonly HostConfig[]): boolean => {
+    const current = viewOf(statesOf(hosts));
     const wantedHosts = wanted.map(current.identities.hostOf);
     // A name or an entry that no host has reported yet may be that of any spare, so all hosts are needed then.
     const hasUnknownName =
-      current.missingInConfig.count > 0 ||
-      wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
+      awaitsIdentities(current) || wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
     // A removed host that a peer still lists may be back.
     const { listed, observers } = current.roster;
     const linked = [
@@ -118,35 +146,38 @@ export const pollOnce = async (
       ...listed,
       ...observers,
     ];
-    const needed = [...statesWithoutFacts].filter(
-      ([id, polled]) =>
-        hasUnknownName || wantedHosts.includes(id) || linked.includes(id) || awaitsFirstReading(polled),
+    const isNeeded = (polled: HostState, id = polled.peer.address) =>
+      hasUnknownName || wantedHosts.includes(id) || linked.includes(id) || awaitsFirstReading(polled);
+    return statesOf(hosts, statesWithoutFacts).every(
+      (polled) => !isNeeded(polled) || states.has(polled.peer.address),
     );
-    return needed.every(([id]) => states.get(id)?.reading);
   };
 
-  const passOnReports = (): void => {
+  const passOnReports = (hosts: readonly HostConfig[]): void => {
     if (onReports === undefined) return;
-    const earlyView = buildView(cluster, [...statesWithoutFacts.values()], { now: clock.now(), naming });
+    const earlyView = viewOf(statesOf(hosts, statesWithoutFacts));
     if (earlyView.peers.every(({ host }) => host.poll !== null)) onReports(earlyView);
   };
 
-  const neededHostsRead = Promise.withResolvers<void>();
-  let cancelCheck = () => {};
-  const scheduleCheck = (): void => {
-    cancelCheck = clock.after(spareCheckInterval, () => {
-      if (areNeededHostsRead()) return neededHostsRead.resolve();
-      scheduleCheck();
-      passOnReports();
-    });
-  };
-  scheduleCheck();
-
-  const polls = hosts.map(async (host) => {
+  const poll = async (host: HostConfig): Promise<void> => {
     const onPolled = (state: HostState) => statesWithoutFacts.set(host.address, state);
     states.set(host.address, await pollHostOnce(host, pollerOf(host), onPolled));
+  };
+
+  return viewOfAllMembers(parts, async (hosts) => {
+    const neededHostsRead = Promise.withResolvers<void>();
+    let cancelCheck = () => {};
+    const scheduleCheck = (): void => {
+      cancelCheck = clock.after(spareCheckInterval, () => {
+        if (areNeededHostsRead(hosts)) return neededHostsRead.resolve();
+        scheduleCheck();
+        passOnReports(hosts);
+      });
+    };
+    scheduleCheck();
+    for (const host of hosts) if (!polls.has(host.address)) polls.set(host.address, poll(host));
+    await Promise.race([Promise.all(polls.values()), neededHostsRead.promise]);
+    cancelCheck();
+    return statesOf(hosts);
   });
-  await Promise.race([Promise.all(polls), neededHostsRead.promise]);
-  cancelCheck();
-  return viewWithRecords(parts, [...states.values()]);
 };

@@ -15,6 +15,8 @@ export interface Passwords {
   of(where: string): Secret | null;
   /** Returns the password to try, and asks the user if none is known; null if there is no answer. */
   askFor(question: PasswordQuestion, ask: Ask | undefined): Promise<Secret | null>;
+  /** Records that only the peers have named this host. A password that was meant for all others is not for it. */
+  found(where: string): void;
   /** Records that a host refused this password. */
   refused(where: string, secret: Secret): void;
   /** Records that a host accepted its password. Only now other hosts get it, if the user allowed that. */
@@ -28,8 +30,9 @@ export const createPasswords = (): Passwords => {
   const repliesByHost = new Map<string, Reply>();
   const refusedByHost = new Map<string, Secret>();
   let shared: Secret | null = null;
+  const foundSinceSharing = new Set<string>();
   const of = (where: string): Secret | null => {
-    const secret = repliesByHost.get(where)?.secret ?? shared;
+    const secret = repliesByHost.get(where)?.secret ?? (foundSinceSharing.has(where) ? null : shared);
     if (secret === null) return null;
     const wasRefused = refusedByHost.get(where)?.same(secret);
     return wasRefused ? null : secret;
@@ -45,13 +48,18 @@ export const createPasswords = (): Passwords => {
       repliesByHost.set(question.where, reply);
       return reply.secret;
     },
+    found: (where) => void foundSinceSharing.add(where),
     refused: (where, secret) => {
       refusedByHost.set(where, secret);
       repliesByHost.delete(where);
     },
     accepted: (where) => {
       const reply = repliesByHost.get(where);
-      if (reply?.forAll) shared = reply.secret;
+      if (!reply?.forAll) return;
+      shared = reply.secret;
+      // The answer covers the hosts that were known when it was given, and no later login widens that.
+      repliesByHost.set(where, { ...reply, forAll: false });
+      foundSinceSharing.clear();
     },
   };
 };

@@ -105,6 +105,7 @@ export function sampleSession(first: Model): Session & {
     setInventory: () => {
       throw new Error('no change was begun');
     },
+    setLogin: () => {},
     pollFast: () => () => {},
     postponeReadings: () => () => {},
     pauseHistories: () => () => {},

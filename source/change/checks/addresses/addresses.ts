@@ -140,7 +140,7 @@ const describeOldName = ({ name, nickname, successor }: OldName): Message => {
 
 /**
  * Checks that every peer that owns addresses is reachable, except those accepted as absent. An unreachable
- * member or an old peer name only warns. An unreachable owner that is not in the config blocks.
+ * member or an old peer name only warns. An unreachable owner that is no member blocks.
  * `exceptSilent` is for a step in which another check reports the members that don't answer.
  */
 export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
@@ -157,10 +157,10 @@ export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = fa
         ({ name, size }) => size > 0 && !oldNames.some((oldName) => oldName.name === name),
       );
       const unexcused = ownersOtherThan(context, excusedHosts, unreachable);
-      const notInConfig = ownersOtherThan(context, ids, unexcused);
-      if (notInConfig.length > 0) {
-        const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
-        return msg`${describeUnreachable(notInConfig)}, and is not in the config here. ${advice}`;
+      const strangers = ownersOtherThan(context, ids, unexcused);
+      if (strangers.length > 0) {
+        const advice = msg`Bring it back, or give its peer name to ${consoleCommand('remove-dead')}.`;
+        return msg`${describeUnreachable(strangers)}, and no PEERS names it. ${advice}`;
       }
       return mergeIssues([
         unexcused.length === 0 ? null : warn(`${describeUnreachable(unexcused)}.`),

@@ -82,13 +82,13 @@ export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
  * to them.
  */
 export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
-  mandatoryCheck('whole-side', 'The config has every peer of the side to reset', (context) => {
+  mandatoryCheck('whole-side', 'Every peer of the side to reset is a member', (context) => {
     const members = new Set([...kept, ...reset].map((id) => lookUpHost(context, id).name));
     const strangers = answeringPeerReports(context, reset).flatMap(({ report }) =>
       report.peers.filter(({ name }) => !members.has(name)).map(({ name, nickname }) => nickname || name),
     );
     if (strangers.length === 0) return null;
-    return msg`The side of ${listHosts(reset)} also has ${listHosts([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;
+    return msg`The side of ${listHosts(reset)} also has ${listHosts([...new Set(strangers)])}, which is no member and would give the old data back. Stop weave there first.`;
   });
 
 /**

@@ -64,7 +64,7 @@ export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
         ).filter((entry) => !ids.includes(entry));
         if (droppedEntries.length === 0) return null;
         return warn(
-          msg`PEERS on ${hostRef(host)} names ${listNames(droppedEntries)}, which the config here doesn't have. The new list drops it.`,
+          msg`PEERS on ${hostRef(host)} names ${listNames(droppedEntries)}, which is no host of the new cluster. The new list drops it.`,
         );
       }),
     ),

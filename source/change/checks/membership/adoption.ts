@@ -271,16 +271,16 @@ export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlann
   });
 };
 
-/** Checks that every linked peer is in the config. Any other peer would be missing from the complete PEERS list. */
-export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
-  check(symptomId('peers-known'), 'Every linked peer is in the config', (context) => {
+/** Checks that every linked peer is a host of the change. Any other peer would be missing from the complete PEERS list. */
+export const allLinkedPeersKnown = (ids: readonly HostAddress[]): Check =>
+  check(symptomId('peers-known'), 'Every linked peer is known', (context) => {
     const reports = answeringPeerReports(context, ids).map(({ report }) => report);
     const configuredNames = new Set(ids.map((id) => lookUpHost(context, id).name));
     const unknown = findUnknownPeers(reports, configuredNames).filter(
       ({ address }) => address !== null && !ids.includes(address),
     );
     if (unknown.length === 0) return null;
-    return `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
+    return `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and this change doesn't cover it. Make SSH work there, or stop its weave.`;
   });
 
 // Putting the unit in charge of a weave that already runs

@@ -8,7 +8,6 @@ import {
   msg,
 } from '../../../base/text/message.ts';
 import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
-import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import {
   decidedBySync,
   leftoverHosts,
@@ -17,11 +16,7 @@ import {
 } from '../../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../../cluster/members/signs.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
-import {
-  findUnconfiguredPeers,
-  hasNoFullList,
-  peerListRule,
-} from '../../../cluster/rules/peer-list-rules.ts';
+import { findOtherEntries, hasNoFullList, peerListRule } from '../../../cluster/rules/peer-list-rules.ts';
 import { describeProblems, failedResults, hostsInState } from '../../../cluster/rules/rule.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { FileState } from '../../../host/host-facts.ts';
@@ -53,10 +48,9 @@ import { toleratedDrift } from './removal-lists.ts';
 
 // Checks of PEERS. A plan can run a `predictable` check on the predicted result of earlier steps.
 
-const describeUnconfigured = ({ view }: CheckContext, entries: readonly string[]): Message => {
-  const advice = doubtAboutUnmatchedEntries(view, 'add it there first') ?? 'Add it there first.';
-  return msg`PEERS names ${listHosts(entries)}, which the config here doesn't have. ${advice}`;
-};
+/** Says that PEERS has gained hosts since the change was planned. */
+export const describeOtherEntries = (entries: readonly string[]): Message =>
+  msg`PEERS names ${listHosts(entries)}, which this change doesn't cover. If that is a mistake, correct PEERS. Otherwise plan the change again.`;
 
 /**
  * Returns an issue if the lists of the `checkedHosts`, which agree with each other, all lack another member, such as
@@ -154,11 +148,10 @@ function incompleteListIssue(
   const unknown = hostsInState(results, 'unknown');
   if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
 
-  const unconfigured = findUnconfiguredPeers(cluster, members);
-  const hasListInAnyFile = unconfigured.by === 'files';
+  const others = findOtherEntries(cluster, members);
   // Having no list at all is fine, because a single peer needs none.
-  if (!hasListInAnyFile) return null;
-  if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts);
+  if (others === null) return null;
+  if (others.length > 0) return describeOtherEntries(others);
   return unlistedMembersIssue(
     context,
     members.filter((id) => !undecided.includes(id)),
@@ -167,7 +160,7 @@ function incompleteListIssue(
   );
 }
 
-/** Checks that PEERS on every member names all peers, and no host that the config lacks. */
+/** Checks that PEERS on every member names all peers, and no other host. */
 export const peerListsComplete = (members: readonly HostAddress[], scope: ListScope = {}): Check => {
   const { only } = scope;
   const title = only ? msg`PEERS on ${hostRef(only)} names all peers` : 'PEERS names all peers';

@@ -34,17 +34,11 @@ export type ResetTarget = {
   readonly member: boolean;
 };
 
-/**
- * Counts the other peers that answer, and all peers of the cluster, including those that the config
- * lacks.
- */
-const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => {
-  const notInConfig = context.view.missingInConfig.count;
-  return {
-    answering: answeringPeerReports(context, others).length,
-    all: others.length + (member ? 1 : 0) + notInConfig,
-  };
-};
+/** Counts the other peers that answer, and all peers of the cluster. */
+const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => ({
+  answering: answeringPeerReports(context, others).length,
+  all: others.length + (member ? 1 : 0),
+});
 
 /** Checks that the host is in no other cluster. It may have joined one while this change was paused. */
 export const inNoOtherCluster = ({ id }: ResetTarget): Check =>

@@ -1,6 +1,6 @@
-import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
+import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
-import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
+import { findOtherEntries } from '../../../cluster/rules/peer-list-rules.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
 import { type Check, type CheckContext, checkOn, mandatoryCheckOn, passesIf } from '../check.ts';
@@ -9,10 +9,12 @@ import {
   hostsWhere,
   isSeen,
   lookUpHost,
+  toRuleContext,
   whyNotRead,
   withoutLeftOutHosts,
 } from '../host-lookup.ts';
 import { adviceOrExpulsion, describeMove } from '../membership/absent-peer.ts';
+import { describeOtherEntries } from '../membership/peer-lists.ts';
 import { mergeIssues } from '../merge-results.ts';
 import { block, type CheckIssue, missingHosts } from '../result.ts';
 
@@ -21,14 +23,11 @@ import { block, type CheckIssue, missingHosts } from '../result.ts';
 /** Returns an unknown result if there are no facts of the host, and null otherwise. */
 const issueIfNotRead = (context: CheckContext, id: HostAddress) => checkHostFacts(context, id, () => null);
 
-const issueForUnmatchedPeers = ({ view }: CheckContext, consequence: string) => {
-  const unmatched = view.missingInConfig.hosts.filter((id) => !view.elsewhere.has(id));
-  if (unmatched.length === 0) return null;
-  const subject = hostsWithVerb(unmatched, 'is', 'are');
-  const advice =
-    doubtAboutUnmatchedEntries(view, 'correct the config or PEERS') ?? 'Correct the config or PEERS first.';
-  return msg`${subject} in PEERS, but not in the config here. ${consequence} ${advice}`;
-};
+function issueForUnmatchedPeers(context: CheckContext, ids: readonly HostAddress[], consequence: string) {
+  const others = findOtherEntries(toRuleContext(context), ids) ?? [];
+  const unmatched = others.filter((id) => !context.view.elsewhere.has(id));
+  return unmatched.length === 0 ? null : msg`${describeOtherEntries(unmatched)} ${consequence}`;
+}
 
 function issueIfLeftOutAndBack(context: CheckContext, id: HostAddress, consequence: string): CheckIssue {
   if (withoutLeftOutHosts(context, [id]).length > 0 || !isSeen(context, id)) return null;
@@ -42,7 +41,7 @@ function issueIfLeftOutAndBack(context: CheckContext, id: HostAddress, consequen
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) =>
     mergeIssues([
-      issueForUnmatchedPeers(context, consequence),
+      issueForUnmatchedPeers(context, ids, consequence),
       ...ids.map((id) => issueIfLeftOutAndBack(context, id, consequence)),
       ...withoutLeftOutHosts(context, ids).map((id) => {
         const host = lookUpHost(context, id);
