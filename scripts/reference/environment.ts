@@ -5,6 +5,7 @@ import type { Definition } from './markdown.ts';
 /** The environment variables that the program reads. */
 export const environment: readonly Definition[] = [
   ['WEAVE_CONSOLE_CLUSTER', 'The cluster to use if the command line names none.'],
+  ['WEAVE_CONSOLE_OPERATOR', 'Your name in locks and logs, if people share the local account.'],
   ['NO_COLOR', 'Turns colour off, as `--no-color` does.'],
   ['LC_ALL, LC_CTYPE, LANG', 'A locale without UTF-8 has the same effect as `--ascii`.'],
   ['INK_SCREEN_READER', 'With the value `true`, the console prints text for a screen reader.'],

@@ -30,6 +30,14 @@ export const handover = z
 /** The progress of a change in words. The lock carries it to whoever resumes the change without its log. */
 export type Handover = z.infer<typeof handover>;
 
+/** The schema of `ChangeSummary`. */
+export const changeSummary = z
+  .object({ people: texts, accepted: texts, outages: texts, downtimes: texts })
+  .readonly();
+
+/** The rows of a change's record that no single log has if the change was handed over. */
+export type ChangeSummary = z.infer<typeof changeSummary>;
+
 /** Shortens a list so that it fits into a hand-over, however large the cluster is. It then ends with "and N more". */
 export const shortenForHandover = (all: readonly string[]): readonly string[] => {
   // A list that is too long keeps its last place for "and N more".

@@ -4,12 +4,12 @@ import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import type { HostHistory } from '../host/history.ts';
 import { migrateKind } from '../host/migrate-kind.ts';
-import type { Handover } from '../journal/handover.ts';
+import { changeSummary, type Handover } from '../journal/handover.ts';
 import { cleanText, type LockRecord, mayHaveChanged } from './record.ts';
 
 // Formats and parses the notes in `lock.log`, each peer's audit log of the cluster lock. A note is one line of JSON.
 
-/** The most characters of `undo`. A line of the audit log is read only up to 2000. */
+/** The most characters of `undo`. Only the end of the audit log is read, so long notes push other changes out. */
 export const MAX_NOTE_UNDO = 900;
 
 const MAX_NOTE_LEFT = 400;
@@ -40,6 +40,8 @@ const noteSchema = z.lazy(() =>
     words: z.array(cleanText(255)).max(100).readonly().optional().catch(undefined),
     /** The lines that say how to undo a finished change, if its first steps are in the log of another machine. */
     undo: z.array(cleanText(MAX_NOTE_UNDO)).readonly().optional().catch(undefined),
+    /** What the whole change did, for the records of those who have only the log of its first steps. */
+    summary: changeSummary.optional().catch(undefined),
   }),
 );
 
@@ -50,7 +52,7 @@ const noteSchema = z.lazy(() =>
 export type LockNote = z.infer<typeof noteSchema>;
 
 /** How a change ended, for the note of its release. */
-export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo' | 'left' | 'words'>;
+export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo' | 'left' | 'words' | 'summary'>;
 
 /** Lists the steps that are not known to be done, for the note of a change that ends early. */
 export const leftToDo = (progress: Handover | undefined): string | undefined =>

@@ -59,6 +59,9 @@ export const stepSchema = z
   })
   .readonly();
 
+/** The most characters of a reason that the peers keep. The log of the change has all of it. */
+export const MAX_REASON = 500;
+
 export const recordSchema = z
   .object({
     /** The id of the lock. It stays the same when somebody resumes or takes over. */
@@ -81,7 +84,7 @@ export const recordSchema = z
     /** Null before the first step. */
     step: stepSchema.nullable(),
     /** Reason or ticket number. */
-    reason: cleanText(500),
+    reason: cleanText(MAX_REASON),
     /** When the lock was taken, by the clock of the first peer. It is shown, never compared. */
     startedAt: cleanText(60),
     /** The last heartbeat number when this was written. */

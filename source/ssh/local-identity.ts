@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname, userInfo } from 'node:os';
+import { clean } from '../base/text/clean.ts';
+import { UsageProblem } from '../base/text/usage-problem.ts';
 
 /** Returns a unique id of the form RANDOM-TIME-RANDOM. People type the first six characters to force an unlock. */
 export const newUniqueId = (): string => {
@@ -28,8 +30,20 @@ export const localUserName = (): string => {
   }
 };
 
-/** Returns the local user and host name, as locks and logs record them. */
-export const localIdentity = (): { readonly who: string; readonly host: string } => ({
-  who: localUserName(),
-  host: hostname(),
-});
+const MAX_OPERATOR = 60;
+
+/**
+ * Returns the person and the machine, as locks and logs record them. On an account that people share,
+ * WEAVE_CONSOLE_OPERATOR names the person. Throws UsageProblem if that is no name.
+ */
+export function localIdentity(env: Readonly<Record<string, string | undefined>> = process.env): {
+  readonly who: string;
+  readonly host: string;
+} {
+  const operator = env.WEAVE_CONSOLE_OPERATOR?.trim() ?? '';
+  if (clean(operator, MAX_OPERATOR) !== operator)
+    throw new UsageProblem(
+      `WEAVE_CONSOLE_OPERATOR must be a name of at most ${MAX_OPERATOR} printable characters. Nothing was changed.`,
+    );
+  return { who: operator || localUserName(), host: hostname() };
+}

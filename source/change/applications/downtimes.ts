@@ -150,7 +150,9 @@ export function saveDowntimes(context: CheckContext, id: HostAddress, baseline: 
   const weaveStartedAt = startTime(context, id);
   const stoppedAt = Math.max(baseline.stoppedAt, retriedAt);
   // A stop that was called off has cut nothing off.
-  const stop = weaveStartedAt < stoppedAt - CLOCK_TOLERANCE ? 'elsewhere' : baseline.stop;
+  const runsOldWeave =
+    weaveStartedAt < stoppedAt - CLOCK_TOLERANCE && lookUpHost(context, id).container?.status === 'running';
+  const stop = runsOldWeave ? 'elsewhere' : baseline.stop;
   const job = knownValue(lookUpHost(context, id).facts?.job);
   const scene = {
     baseline: { ...baseline, stop, stoppedAt },

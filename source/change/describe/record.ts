@@ -48,6 +48,13 @@ export const progressFacts = ({
 export const warningFacts = (accepted: readonly string[]): readonly LabeledValue[] =>
   accepted.map((text, index) => [accepted.length === 1 ? 'Warnings' : `Warning ${index + 1}`, text]);
 
+/** Says where the steps after the end of a log are on record, and what this record lacks without them. */
+function describeLastSteps({ endedBy, lacksLaterSteps }: ChangeRecord): string {
+  const where = endedBy === undefined ? 'in another log' : `in the log of ${endedBy}`;
+  if (lacksLaterSteps) return `${where}, which may have further warnings and outages`;
+  return endedBy === undefined ? '' : where;
+}
+
 /**
  * Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress.
  * `isBrief` leaves out the warnings, and a row that only says that there was no reason.
@@ -55,9 +62,11 @@ export const warningFacts = (accepted: readonly string[]): readonly LabeledValue
 export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): readonly LabeledValue[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
   const beganInThisLog = opened.how === 'new';
-  const noWarnings = beganInThisLog ? 'none accepted' : 'none on record here';
+  const noWarnings = beganInThisLog && !record.lacksLaterSteps ? 'none accepted' : 'none on record here';
   const times = `${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)}`;
-  const earlierLogNote = beganInThisLog ? '' : '; it began earlier, in another log';
+  const earlierLogNote = beganInThisLog
+    ? ''
+    : `; it began ${record.beganAt ? `at ${formatRecordTime(record, record.beganAt)}` : 'earlier'}, in another log`;
   const missingHostsNote =
     missing.length > 0 ? `${missing.join(', ')} did not answer; a person decided to go on` : '';
   const progress: readonly LabeledValue[] =
@@ -74,7 +83,7 @@ export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): rea
     ...record.addressChanges.map((text): LabeledValue => ['New address', text]),
     ['Ended', record.endedApplications],
     ...progress,
-    ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
+    ['Last steps', describeLastSteps(record)],
     ...record.remaining.map((text): LabeledValue => ['Left out', text]),
     ['Remember', record.remember ?? ''],
   ]);

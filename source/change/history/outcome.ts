@@ -2,6 +2,7 @@ import { hostsWithVerb } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
+import { type ChangeSummary, shortenForHandover } from '../../journal/handover.ts';
 import { type ChangeEnding, leftToDo, MAX_NOTE_UNDO } from '../../lock/note.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
@@ -70,10 +71,24 @@ const undoForAuditLog = (run: Run, log: readonly JournalEntry[]): readonly strin
 /** Returns how a change ended by its log, as a key of `outcomeTexts`. */
 export const recordedOutcome = ({ problems, end }: ChangeRecord): string => problems?.kind ?? end;
 
+const summarize = ({ people, accepted, outages, downtimes }: ChangeRecord): ChangeSummary => ({
+  people: shortenForHandover(people),
+  accepted: shortenForHandover(accepted),
+  outages: shortenForHandover(outages),
+  downtimes: shortenForHandover(downtimes),
+});
+
 /** Returns how a change ended, for the peers' audit log. `log` must already include the change's last entry. */
-export const changeEnding = (run: Run, log: readonly JournalEntry[]): ChangeEnding => {
+export function changeEnding(run: Run, log: readonly JournalEntry[]): ChangeEnding {
   const record = buildChangeRecord(log);
   if (record === null) return {};
+  return {
+    ...describeEnding(run, log, record),
+    ...(ranPartlyElsewhere(log) && { summary: summarize(record) }),
+  };
+}
+
+function describeEnding(run: Run, log: readonly JournalEntry[], record: ChangeRecord): ChangeEnding {
   const { title, end } = record;
   if (end === 'given-up') {
     const words = changeOf(run)?.words ?? [];
@@ -86,4 +101,4 @@ export const changeEnding = (run: Run, log: readonly JournalEntry[]): ChangeEndi
     outcome: recordedOutcome(record),
     undo: end === 'finished' ? undoForAuditLog(run, log) : undefined,
   };
-};
+}

@@ -1,5 +1,6 @@
 import { consoleCommand, msg } from '../../base/text/message.ts';
 import { render, renderLines } from '../../base/text/render.ts';
+import type { ChangeSummary } from '../../journal/handover.ts';
 import { FORCE_UNLOCK, type LockNote, noteOfRecord } from '../../lock/note.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
@@ -77,9 +78,33 @@ const withoutUndo = (record: ChangeRecord, text: string): ChangeRecord => ({
 
 const WENT_ON_ELSEWHERE = 'Not offered: the change went on elsewhere. Undoing only these steps may do harm.';
 
+/** Returns a record without what its log says of the time after its end, when another console has gone on. */
+const withoutOpenEnds = (record: ChangeRecord): ChangeRecord => ({
+  ...record,
+  ...record.settled,
+  lacksLaterSteps: true,
+  stillStopped: [],
+  remaining: [],
+});
+
+const union = (...lists: readonly (readonly string[])[]): readonly string[] => [...new Set(lists.flat())];
+
+/** Adds what the peers say of the whole change. Their lists may be shortened, so those of the log stay. */
+const withSummary = (record: ChangeRecord, summary: Partial<ChangeSummary> | undefined): ChangeRecord => {
+  if (summary === undefined) return record;
+  const { people = [], accepted = [], outages = record.outages, downtimes = record.downtimes } = summary;
+  return {
+    ...record,
+    people: union(record.people, people),
+    accepted: union(record.accepted, accepted),
+    outages,
+    downtimes,
+  };
+};
+
 /** Returns the record of a change that went on after its log ended, without the advice that is now out of date. */
 const movedOn = (record: ChangeRecord, result: string): ChangeRecord => ({
-  ...withoutUndo(record, WENT_ON_ELSEWHERE),
+  ...withoutUndo(withoutOpenEnds(record), WENT_ON_ELSEWHERE),
   end: 'moved-on',
   result,
   handover: undefined,
@@ -92,17 +117,25 @@ const completeFromRelease = (record: ChangeRecord, note: LockNote): ChangeRecord
   const { who, outcome = '', title = record.title, at = record.endedAt } = note;
   if (note.procedure === FORCE_UNLOCK) {
     const givenUp = movedOn(record, `not finished, force-unlocked by ${who}`);
-    // Nobody has run further steps, so the log's summary of the steps that were done (`handover`) still holds.
+    // The unlock has raised the epoch. If nothing else has, nobody has run further steps, and the log still holds.
+    const isWhole = note.epoch <= (record.epoch ?? note.epoch) + 1;
     return withoutUndo(
-      { ...givenUp, handover: record.handover },
+      isWhole
+        ? { ...record, end: givenUp.end, result: givenUp.result, resume: undefined, remember: undefined }
+        : givenUp,
       'Not offered: the change was given up, and the cluster may have been repaired by hand.',
     );
   }
+  const whole = withSummary(
+    movedOn(record, outcomeTexts.get(outcome) ?? 'ended, result not recorded'),
+    note.summary,
+  );
   const ended = {
-    ...movedOn(record, outcomeTexts.get(outcome) ?? 'ended, result not recorded'),
+    ...whole,
+    lacksLaterSteps: note.summary === undefined,
     endedAt: at,
     endedBy: who,
-    people: [...new Set([...record.people, who])],
+    people: union(whole.people, [who]),
   };
   if (outcome === 'rolled-back')
     return withoutUndo(ended, render(nothingToUndo('the change was rolled back').text));
@@ -126,7 +159,7 @@ const completeFromRelease = (record: ChangeRecord, note: LockNote): ChangeRecord
 function withSequel(record: ChangeRecord, sequel: string, resume: string | undefined): ChangeRecord {
   const { end } = record;
   // A lost lock remains the result to report, since both consoles may have sent commands.
-  if (end === 'lost-lock') return { ...record, undo: [{ text: WENT_ON_ELSEWHERE }], resume };
+  if (end === 'lost-lock') return { ...withoutOpenEnds(record), undo: [{ text: WENT_ON_ELSEWHERE }], resume };
   const ending = end === 'paused' ? 'paused' : 'interrupted';
   return { ...movedOn(record, `${ending}, then ${sequel}`), resume };
 }
@@ -145,12 +178,14 @@ const completeFromLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvide
   // The lock still belongs to this change.
   const wasResumedSince = epoch !== undefined && lockRecord.epoch > epoch;
   const resumedBy = `resumed by ${lockRecord.who}`;
+  const { people = [], accepted } = lockRecord.step?.handover ?? {};
+  const soFar = withSummary(record, { people: [...people, lockRecord.who], accepted });
   if (lock?.kind === 'left-behind') {
     // No console is working on the change, so it can be resumed.
     const resume = record.resume ?? render(consoleCommand('resume'), { clusterOptions });
-    return wasResumedSince ? withSequel(record, `${resumedBy}, not finished`, resume) : { ...record, resume };
+    return wasResumedSince ? withSequel(soFar, `${resumedBy}, not finished`, resume) : { ...record, resume };
   }
-  return wasResumedSince ? withSequel(record, resumedBy, undefined) : record;
+  return wasResumedSince ? withSequel(soFar, resumedBy, undefined) : record;
 };
 
 /** The kinds of change, and the outcomes of any change, that leave the files and the members as they were. */
@@ -200,7 +235,13 @@ const withoutOutdatedUndo = (record: ChangeRecord, { lock, audits = [], isWatche
  * Returns the record of a change as it stands now: with its end, whoever ended it, and with no undo that is
  * out of date.
  */
-export const reconcileRecord = (record: ChangeRecord, evidence: ChangeEvidence): ChangeRecord => {
+export const reconcileRecord = (logged: ChangeRecord, evidence: ChangeEvidence): ChangeRecord => {
+  const { lock: id, how } = logged.opened;
+  const start =
+    how === 'new'
+      ? undefined
+      : evidence.audits?.flat().find((note) => note.id === id && note.did === 'taken');
+  const record = start?.at ? { ...logged, beganAt: start.at } : logged;
   const release = findRelease(record, evidence);
   if (release) return withoutOutdatedUndo(completeFromRelease(record, release), evidence);
   return endsEarly(record) ? completeFromLock(record, evidence) : withoutOutdatedUndo(record, evidence);

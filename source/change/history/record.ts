@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
 import type { TextLine } from '../../base/text/render.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
-import type { Handover } from '../../journal/handover.ts';
+import type { ChangeSummary, Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
 import { describeDowntimes } from '../applications/downtimes.ts';
 import { describeJointOutages, describeOpenOutages, describeOutages } from '../outages/describe.ts';
@@ -49,6 +49,10 @@ export type ChangeRecord = {
   readonly people: readonly string[];
   /** Who ended it, if the last steps are in that person's log. */
   readonly endedBy?: string;
+  /** Set if the change went on elsewhere, and neither this log nor the peers say what was accepted or stopped there. */
+  readonly lacksLaterSteps?: boolean;
+  /** When it was started, if that is in another log and the peers know it. */
+  readonly beganAt?: string;
   /** The note with which another console ended it, if this log has a copy. */
   readonly release?: LockNote;
   /** The names that the hosts had at the time of the change. */
@@ -80,6 +84,8 @@ export type ChangeRecord = {
   readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
   /** How long weave was down on each host, beside what was announced. */
   readonly outages: readonly string[];
+  /** The outages and downtimes that were over when this log ended. Whoever went on has seen the end of the others. */
+  readonly settled: Pick<ChangeSummary, 'outages' | 'downtimes'>;
   /** How long the applications of each host were away. */
   readonly downtimes: readonly string[];
   /** The containers that have come back with another address. */
@@ -155,6 +161,15 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     outages: [...describeJointOutages(loggedJointOutages(log)), ...describeOutages(loggedOutages(log))].map(
       reader.say,
     ),
+    settled: {
+      outages: [
+        ...describeJointOutages(loggedJointOutages(log).filter(({ seconds }) => seconds !== null)),
+        ...describeOutages(loggedOutages(log).filter(({ startCommand }) => startCommand === undefined)),
+      ].map(reader.say),
+      downtimes: describeDowntimes(loggedDowntimes(log).filter(({ seconds }) => seconds !== null)).map(
+        reader.say,
+      ),
+    },
     endedApplications: closed ? reader.text(closed, 'ended') : '',
     downtimes: describeDowntimes(loggedDowntimes(log)).map(reader.say),
     addressChanges: (closed?.addressChanges ?? []).map(describeAddressChange).map(reader.say),

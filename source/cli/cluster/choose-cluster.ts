@@ -164,14 +164,18 @@ export const loadCluster = async (options: CommonOptions, meanwhile?: () => void
   return withDiscoveredPeers({ ...cluster, sharedAnswers: newSharedAnswers() }, meanwhile);
 };
 
-/** Returns the options for a change. If it creates a cluster and none is configured, its `hosts` become `--peers`. */
+/** Returns the options for a change. If it creates a cluster that the config lacks, its `hosts` become `--peers`. */
 export const optionsForChange = <Options extends CommonOptions>(
   kind: ChangeKind,
   hosts: readonly string[],
   options: Options,
 ): Options => {
   const needsNoConfig = procedures[kind].members === 'new' && hosts.length > 0 && options.peers === undefined;
-  return needsNoConfig && configuredEntries(options).length === 0 ? { ...options, peers: hosts } : options;
+  if (!needsNoConfig) return options;
+  const names = configuredEntries(options).map(({ name }) => name);
+  const { cluster } = typedOptions(options);
+  const isNew = names.length === 0 || (cluster !== undefined && !names.includes(cluster));
+  return isNew ? { ...options, peers: hosts } : options;
 };
 
 /** Adds the host `[USER@]HOST`, or updates its login user if the cluster already has the host. */

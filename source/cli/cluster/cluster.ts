@@ -19,6 +19,7 @@ import {
 } from '../../host/inventory.ts';
 import type { SharedAnswers } from '../../session/polling/shared-answers.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
+import { configuredEntries } from './cluster-argument.ts';
 import { requireDestination } from './destination.ts';
 import { type Discovery, planLogins } from './discovery.ts';
 import { entryToSave, hostFinders, loginFinder, resolvePlanned, sshConfig } from './host-logins.ts';
@@ -50,6 +51,10 @@ export type Cluster = InventoryReading & {
   readonly moveHost: (change: AddressChange) => void;
   /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
+  /** Saves a new cluster if the command line has given it a name that the config lacks. */
+  readonly onCreated?: (workingRouteTo: (id: HostAddress) => Route['kind'] | undefined) => void;
+  /** Says how to open a new cluster again. Set only if it was in no config. */
+  readonly howToReopen?: () => string;
   /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
   readonly save?: (workingRouteTo?: (id: HostAddress) => Route['kind'] | undefined) => string;
 };
@@ -151,6 +156,18 @@ export const clusterFromPeers = async (
   );
   const reading = await readNamedHosts(name, () => config, overrides);
 
+  const describeSaved = (cluster: string): string =>
+    `Saved as ${cluster}${overrides.readOnly ? ', read-only' : ''}: ${formatCommandLine([], { cluster, config: file })} opens it.`;
+  const save: NonNullable<Cluster['save']> = (workingRouteTo) => {
+    saved ??= addCluster(
+      name,
+      configToSave(config, overrides, discovery, workingRouteTo),
+      file,
+      /* numberIfTaken */ true,
+    );
+    return describeSaved(saved.name);
+  };
+
   const cluster: Cluster = {
     ...reading,
     ...finders,
@@ -166,12 +183,24 @@ export const clusterFromPeers = async (
         config = { ...config, hosts };
       }
     },
-    save: (workingRouteTo) => {
-      const toSave = configToSave(config, overrides, discovery, workingRouteTo);
-      saved = addCluster(name, toSave, file, /* numberIfTaken */ true);
-      const mode = overrides.readOnly ? ', read-only' : '';
-      const command = formatCommandLine([], { cluster: saved.name, config: file });
-      return `Saved as ${saved.name}${mode}: ${command} opens it.`;
+    save,
+    onCreated: (workingRouteTo) => {
+      const isTaken = configuredEntries({ config: file }).some((entry) => entry.name === name);
+      if (givenName !== undefined && !isTaken) save(workingRouteTo);
+    },
+    howToReopen: () => {
+      if (saved !== null) return describeSaved(saved.name);
+      const hosts = config.hosts.map(({ address, host = address, user }) =>
+        user ? `${user}@${host}` : host,
+      );
+      const login = {
+        user: config.user,
+        port: overrides.port,
+        jump,
+        identity: options.identity,
+        config: file,
+      };
+      return `It is in no config. To save it: ${formatCommandLine(['config', 'add', 'NAME', '--hosts', hosts.join(',')], login)}`;
     },
   };
   if (peers.length !== 1) return cluster;

@@ -57,7 +57,13 @@ export const openLog = (inventory: Inventory, run: string): Journal => {
 export const createChangeService = (
   connections: Connections,
   session: Session,
-  { hostAt, addHost, movedHost, moveHost }: Pick<Cluster, 'hostAt' | 'addHost' | 'movedHost' | 'moveHost'>,
+  {
+    hostAt,
+    addHost,
+    movedHost,
+    moveHost,
+    onCreated,
+  }: Pick<Cluster, 'hostAt' | 'addHost' | 'movedHost' | 'moveHost' | 'onCreated'>,
   resume?: string,
   onTrafficTested = createTrafficKeeper(session),
 ): ChangeService =>
@@ -80,6 +86,7 @@ export const createChangeService = (
     resume,
     onTrafficTested,
     onAdded: (id, clusterAddress) => addHost(id, { clusterAddress, route: routeInUse(session, id)?.kind }),
+    onCreated: () => onCreated?.((id) => routeInUse(session, id)?.kind),
     movedHost,
     onMoved: moveHost,
   });

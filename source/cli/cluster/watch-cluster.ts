@@ -1,6 +1,7 @@
 import { consoleCommand } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import { buildChangeRecord } from '../../change/history/record.ts';
+import { createCluster } from '../../change/procedures/create.ts';
 import { journalFolder, lastJournal } from '../../disk/journal.ts';
 import { createTrafficLoader } from '../../disk/last-traffic.ts';
 import { auditLogs } from '../../findings/timeline/changes.ts';
@@ -207,7 +208,10 @@ export const watchCluster = async (
       const namesOtherHost = isReal && view.naming !== inventory.naming;
       const options = (namesOtherHost && view.naming) || clusterOptions;
       const summary = buildExitSummary({ ...lastChangeAndLock, audits: auditLogs(view) }, options);
-      return named?.summarize(summary, view) ?? summary;
+      const { lines, code } = named?.summarize(summary, view) ?? summary;
+      const run = lastChangeAndLock.model?.run;
+      const isCreated = run?.procedure.kind === createCluster.kind && run.ended?.how === 'finished';
+      return { lines: isCreated && cluster.howToReopen ? [...lines, cluster.howToReopen()] : lines, code };
     },
   };
 };

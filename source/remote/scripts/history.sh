@@ -27,8 +27,8 @@ exec 2>/dev/null </dev/null
 timeout=
 if command -v timeout >/dev/null; then timeout="timeout $((4 * ${slowness:-1}))"; fi
 
-# emit_lines FIELD: prints the lines of its input. The length of each is limited.
-emit_lines() { awk -v field="$1" 'NF { print "= " field " " substr($0, 1, 2000) }'; }
+# emit_lines FIELD [LENGTH]: prints the lines of its input. The length of each is limited.
+emit_lines() { awk -v field="$1" -v most="${2:-2000}" 'NF { print "= " field " " substr($0, 1, most) }'; }
 
 # Prints when the earlier boots began. The current one is known from the uptime, also without a journal.
 emit_boots() {
@@ -64,7 +64,9 @@ emit_journal() {
 emit_changes() {
   [ -e "$state" ] || [ -L "$state" ] || return
   is_safe "$state" || { echo "! change $why"; return; }
-  [ ! -e "$state/lock.log" ] || tail -c "${audit_bytes:-65536}" -- "$state/lock.log" | tail -n "${audit_lines:-100}" | emit_lines change
+  # A note that is cut can't be parsed, so only their sum is limited.
+  bytes=${audit_bytes:-65536}
+  [ ! -e "$state/lock.log" ] || tail -c "$bytes" -- "$state/lock.log" | tail -n "${audit_lines:-100}" | emit_lines change "$bytes"
 }
 
 printf '\n%s\n' 'weave-console-history 1'

@@ -1,3 +1,4 @@
+import { clean } from '../../base/text/clean.ts';
 import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
 import { removalState } from '../../change/saved-state.ts';
@@ -9,7 +10,7 @@ import { lockMembers } from '../../cluster/members/queries.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { reasonMayBeAlive } from '../../host/connection-problem.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { boundedIdentities } from '../../lock/record.ts';
+import { boundedIdentities, MAX_REASON } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import { unknownHost } from '../lock/lock-effects.ts';
@@ -130,7 +131,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
       procedure,
       target,
       ...(newHosts?.length ? { newHosts } : {}),
-      reason,
+      reason: clean(reason, MAX_REASON),
       peers: [...membersAndHosts, ...targetHosts({ target, newHosts })],
       members: membersAndHosts,
       order,

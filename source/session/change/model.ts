@@ -155,7 +155,7 @@ export type ChangeServiceParts = {
   readonly movedHost?: (change: AddressChange) => Promise<HostConfig>;
   readonly resolveParams: ChangeService['resolveParams'];
   readonly openJournal: (run: string) => Journal;
-  /** The local user's name. */
+  /** The name of the person, by default that of the local user. */
   readonly who: string;
   /** The name of the machine on which the console runs. */
   readonly host: string;
@@ -166,6 +166,8 @@ export type ChangeServiceParts = {
   readonly onTrafficTested?: (test: TrafficTest) => void;
   /** Called when all peers know the new address of a host. */
   readonly onMoved?: (change: AddressChange) => void;
+  /** Called when the hosts have become a cluster, after `onAdded`. */
+  readonly onCreated?: () => void;
   /** Called when a host became a peer. `clusterAddress` is its address in PEERS, if people log in at another one. */
   readonly onAdded: (host: HostAddress, clusterAddress?: string) => void;
 };

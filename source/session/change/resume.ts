@@ -141,5 +141,7 @@ export const resumeUnfinishedChange = async (
   if (!taken.ok) return taken;
   const change: ChangeRequest = { kind, target, newHosts, reason, params };
   const procedure = buildProcedureForCluster(session.snapshot(), change, id, hosts);
-  return startLockedChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
+  return startLockedChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), {
+    resumedRecord: record,
+  });
 };

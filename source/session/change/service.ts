@@ -66,7 +66,9 @@ const beginChange = async (
   const procedure = { ...built, initialState: { ...built.initialState, ...review } };
   const [run, effects] = openRun(id, procedure, clock.now(), decided);
   // The plan's readings are enough for the first question, so it need not wait for a poll.
-  return startLockedChange(parts, taken.lock, [run, [...effects, { kind: 'evaluate' }]]);
+  return startLockedChange(parts, taken.lock, [run, [...effects, { kind: 'evaluate' }]], {
+    reason: change.reason,
+  });
 };
 
 const lockRecordOf = (view: LockView) => ('record' in view ? view.record : null);

@@ -82,7 +82,7 @@ const createSwitch = (begin: () => () => void) => {
  * reported, even if it is not in `added`. Returns the lines about what could not be saved, which fails no change.
  */
 const updateConfig = (
-  { onAdded, onMoved, session }: ChangeServiceParts,
+  { onAdded, onMoved, onCreated, session }: ChangeServiceParts,
   { procedure, saved }: Run,
   added: readonly HostAddress[],
 ): readonly string[] => {
@@ -105,6 +105,7 @@ const updateConfig = (
     if (peersEntry && !isLoginAddress(host, peersEntry)) save(() => onAdded(id, hostPart(peersEntry)));
     else if (added.includes(id)) save(() => onAdded(id));
   }
+  if (isCreation) save(() => onCreated?.());
   const { addressChange } = procedure;
   if (addressChange) save(() => onMoved?.(addressChange));
   if (problems.size === 0) return [];
@@ -112,12 +113,15 @@ const updateConfig = (
   return cleanLines(text, 500, 2_000);
 };
 
+/** Where a change comes from: the lock record of the one to resume, or a person's reason, which the lock may have cut. */
+type Origin = { readonly resumedRecord?: LockRecord; readonly reason?: string };
+
 /** Builds the log entry that says who starts or resumes which change, under the lock `record`. */
 const buildOpenedEntry = (
   { session, clock, who, host, version }: ChangeServiceParts,
   { id, procedure, saved }: Run,
   record: LockRecord,
-  resumedRecord: LockRecord | undefined,
+  { resumedRecord, reason = record.reason }: Origin,
 ): OpenedEntry => {
   const { view } = session.snapshot();
   const { kind, target, newHosts } = procedure;
@@ -136,7 +140,7 @@ const buildOpenedEntry = (
     who,
     host,
     version,
-    reason: record.reason,
+    reason,
     lock: record.id,
     plan: changeState.read(saved).reviewedPlan ?? undefined,
     epoch: record.epoch,
@@ -147,14 +151,13 @@ const buildOpenedEntry = (
 
 /**
  * Opens the log and starts a change whose lock is already held. If the log can't be written, ends the lock session,
- * leaves the lock record on the peers, and returns a `Refusal`. `resumedRecord`: the lock record of the unfinished
- * change to resume.
+ * leaves the lock record on the peers, and returns a `Refusal`.
  */
 export const startLockedChange = async (
   parts: ChangeServiceParts,
   lock: HeldLock,
   firstUpdate: RunUpdate,
-  resumedRecord?: LockRecord,
+  origin: Origin,
 ) => {
   const { session, clock } = parts;
   const { view } = session.snapshot();
@@ -163,7 +166,7 @@ export const startLockedChange = async (
   const { id, procedure } = run;
   const { kind, target, newHosts } = procedure;
 
-  const opened = buildOpenedEntry(parts, run, record, resumedRecord);
+  const opened = buildOpenedEntry(parts, run, record, origin);
   let journal: Journal | undefined;
   try {
     journal = parts.openJournal(id);

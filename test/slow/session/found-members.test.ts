@@ -1,9 +1,9 @@
-import { withGoal } from '../../support/change/change-console.ts';
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../source/base/text/render.ts';
 import { loopbackAddress } from '../../../source/demo/testbed.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { Session } from '../../../source/session/model.ts';
+import { withGoal } from '../../support/change/change-console.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
 
 const { openSite, openConsole, drive, asked, eventually } = memoryTest();
@@ -79,7 +79,9 @@ describe('a change takes its hosts from the lock record', () => {
   ])('if it is resumed with %s', async (_, hosts) => {
     await openSite();
     const anna = openConsole('anna');
-    const begun = await anna.service.begin(await withGoal(anna.service, { kind: 'restart-all', target: null, reason: '' }));
+    const begun = await anna.service.begin(
+      await withGoal(anna.service, { kind: 'restart-all', target: null, reason: '' }),
+    );
     if (!begun.ok) throw new Error(begun.why);
     await asked(begun.maintenance, begun.maintenance.snapshot().steps[1]?.id ?? '');
     await anna.close();
