@@ -1,3 +1,4 @@
+import { recordFacts } from '../../../../source/change/describe/record.ts';
 import { expect, it } from 'vitest';
 import { formatLine } from '../../../../source/base/text/render.ts';
 import { type ChangeEvidence, reconcileRecord } from '../../../../source/change/history/reconcile.ts';
@@ -76,4 +77,50 @@ it.each<readonly [string, ChangeEvidence, RegExp]>([
   ['the peers were not asked', { lock: null }, /^It is not known whether .*\nRemove h6 again/],
 ])('the undo of a finished change: %s', (_, evidence, undo) => {
   expect(reconciled('end', evidence)).toEqual(['done', expect.stringMatching(undo)]);
+});
+
+/** Returns some rows of the ticket of a restart whose console was killed while weave was stopped. */
+function ticket(evidence: ChangeEvidence): readonly string[] {
+  const change = playChange(procedureFor('restart-peer', host('h2')));
+  const log = change.until('stop', 'running').snapshot().log;
+  const outages = [{ host: host('h2'), announced: 5, since: null, seconds: null, startCommand: 'start' }];
+  const record = buildChangeRecord([...log.slice(0, -1), { ...log[log.length - 1], outages }] as typeof log);
+  if (record === null) throw new Error('The change has no log.');
+  return recordFacts(reconcileRecord(record, evidence))
+    .filter(([name]) => /^(Warning|Outage|Last steps)/.test(name))
+    .map((row) => row.join(': '));
+}
+
+const summary = { people: ['ben@desk'], accepted: ['Overridden: "X"'], outages: ['h2 416 s'], downtimes: [] };
+const handover = { ...summary, done: [], skipped: [], mayHaveRun: [], notDone: [] };
+const step = { index: 1, of: 2, id: 'stop', place: { index: 1, of: 2 }, sent: 'this', handover } as const;
+
+it.each<readonly [string, ChangeEvidence, readonly string[]]>([
+  [
+    'nobody has gone on',
+    { lock: { kind: 'left-behind', record: lockRecord } },
+    ['Warnings: none accepted', 'Outage: h2 not seen back (announced: about 5 s)'],
+  ],
+  [
+    'ben has finished it',
+    after({ ...finished, summary }),
+    ['Warnings: Overridden: "X"', 'Outage: h2 416 s', 'Last steps: in the log of ben@desk'],
+  ],
+  [
+    'the note of its end has no summary',
+    after(finished),
+    ['Warnings: none on record here', 'Last steps: in the log of ben@desk, which may have further warnings and outages'],
+  ],
+  [
+    'ben is at work on it',
+    { lock: { kind: 'held', record: { ...byBen, step } } },
+    ['Warnings: Overridden: "X"', 'Last steps: in another log, which may have further warnings and outages'],
+  ],
+  [
+    'it was unlocked at once',
+    after(released({ procedure: 'break-lock' })),
+    ['Warnings: none accepted', 'Outage: h2 not seen back (announced: about 5 s)'],
+  ],
+])('the ticket of whoever began a change claims only what is known: %s', (_, evidence, rows) => {
+  expect(ticket(evidence)).toEqual(rows);
 });
