@@ -1,3 +1,4 @@
+import { currentNaming } from '../../cluster/describe/naming.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
@@ -102,7 +103,7 @@ export async function viewOfAllMembers(
   while (true) {
     const view = await viewWithRecords(parts, await ask(inventory.hosts));
     const update = searchHosts(inventory, view);
-    if (update === null) return view;
+    if (update === null) return { ...view, naming: currentNaming(inventory, view) };
     const logins = await Promise.all(update.logins);
     inventory = { ...update.inventory, hosts: logins.reduce(withHostConfig, update.inventory.hosts) };
   }

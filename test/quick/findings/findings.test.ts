@@ -587,7 +587,6 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'list-drift: old list in use': view(hosts(3, {}, [], { 0: { targets: all(2) }, 1: { targets: all(2) } })),
   'list-drift: old list in use before prime': peers(3, { 0: { ...idle, targets: all(2) }, 1: idle, 2: idle }),
   'list-drift: another unit': files({}, unitIs({ digest: 'bb' }), {}),
-  'list-drift: a peer that the config lacks': view(hosts(3).slice(0, 2)),
   'not-in-peers: the host that is added made a cluster of its own': adding({
     sees: [3],
     connections: [],

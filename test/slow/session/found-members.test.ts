@@ -83,7 +83,7 @@ describe('a change takes its hosts from the lock record', () => {
       await withGoal(anna.service, { kind: 'restart-all', target: null, reason: '' }),
     );
     if (!begun.ok) throw new Error(begun.why);
-    await asked(begun.maintenance, begun.maintenance.snapshot().steps[1]?.id ?? '');
+    await asked(begun.maintenance, `stop:${ALL[0]}`);
     await anna.close();
 
     const ben = openConsole('ben', { configured: addresses(hosts) });

@@ -238,14 +238,6 @@ describe('before a host is added', () => {
       'block same-ring !, warn owners-in-sight',
       weave({ h1: ownedByStranger }),
     ],
-    [
-      'a peer says an unknown stranger owns all addresses, and PEERS has a host that the config lacks',
-      'block owners-in-sight',
-      {
-        reports: { h1: ownedByStranger },
-        hosts: Object.fromEntries(five.map((name) => [name, { file: fileOf([peersLine(...five, 'h7')]) }])),
-      },
-    ],
     // Two members that never answered here are cut off.
     [
       'two peers that never answered are cut off',

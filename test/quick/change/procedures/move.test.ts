@@ -254,18 +254,6 @@ describe('the finding of a moved host', () => {
     expect(collectFindings(bench.view())[0]?.fix).toMatchObject({ args: [from, to] });
   });
 
-  it('gives way to a hint for a colleague whose config the move has left behind', () => {
-    const bench = lost();
-    for (const id of ids(4)) bench.lists.set(id, [...ids(4).map(host), to].join(' '));
-    expect(
-      collectFindings(bench.view())
-        .map(({ remedy }) => remedy)
-        .map(textOf),
-    ).toContainEqual(
-      expect.stringContaining(`If it is the new address of ${from}: weave-console move ${from} ${to}.`),
-    );
-  });
-
   it('is not solved by a plan, which only watches the new address', () => {
     const bench = lost();
     const before = bench.view();

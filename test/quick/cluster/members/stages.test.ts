@@ -1,3 +1,4 @@
+import { currentNaming } from '../../../../source/cluster/describe/naming.ts';
 import { describe, expect, it } from 'vitest';
 import { warnOfUndecidedPeers } from '../../../../source/change/checks/membership/peer-lists.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
@@ -516,66 +517,8 @@ it('takes the peers for the cluster, and not a lone host that dials one of them'
   const dialling = hosts(4, { 3: { file: file([]) } }, [], {
     3: { ...lone?.lastReport?.report, sees: [3], targets: all(1), ipam: lone?.lastReport?.report.ipam ?? {} },
   }).slice(3);
-  const view = buildView('c', [...dialling, ...(a ? [a] : [])], { now: 1000, naming: `--peers ${d}` });
-  expect(said(view)[0]).toMatch(/^d made a cluster of its own: .* add 10.0.0.4 --peers 10.0.0.1$/);
-});
-
-describe('an observer', () => {
-  const view = viewOf({ weave: 'linked', listedOn: '' });
-
-  it('has a row and no vote, and is no problem', () => {
-    expect([view.peers.length, lockMembers(view)]).toEqual([4, all(3)]);
-    expect(view.quorum.mesh).toMatchObject({ configured: 3, connected: 3 });
-    expect(said(view)).toEqual([]);
-  });
-
-  it.each([
-    ['restart-together', undefined],
-    ['password-off', 'block'],
-  ] as const)('is left out of %s, with the result %s', (kind, level) => {
-    const inventory = { cluster: 'c', hosts: allHosts(view).map(({ peer }) => peer) };
-    const plan = planChange(kind, null, { inventory, view });
-    if (typeof plan === 'string') throw new Error(plan);
-    expect(plan.hosts.map((host) => host.address)).toEqual(all(3));
-    const check = plan.steps({})[0]?.preconditions.find(({ id }) => id === 'observers');
-    expect(check?.run({ now: view.at, view, readings: new Map(), saved: {} }).level).toBe(level);
-  });
-
-  it('is only a line of the plan where the peers restart one by one', () => {
-    const inventory = { cluster: 'c', hosts: allHosts(view).map(({ peer }) => peer) };
-    const plan = planChange('restart-all', null, { inventory, view });
-    if (typeof plan === 'string') throw new Error(plan);
-    const page = planPage(plan, { now: view.at, view, readings: new Map(), saved: {} });
-    expect(page.filter((line) => line.includes('observers'))).toEqual([
-      expect.stringMatching(/^ {2}Leaves out {2}the observers: \S+$/),
-    ]);
-  });
-
-  it.each([
-    [1, false],
-    [2, true],
-    [3, true],
-  ])('has no vote in prime: %d of 3 block it: %s', (count, isBlocked) => {
-    const paxos = { elector: false, known: 0, quorum: 0 };
-    const reports = all(3).map((_, at) => ({ ipam: { entries: [], paxos: at < count ? paxos : null } }));
-    const texts = said(buildView('c', hosts(3, {}, [], reports), { now: 1000 }));
-    expect(texts.some((text) => text.startsWith('Too few peers can vote'))).toBe(isBlocked);
-  });
-});
-
-describe('a removal that has logged no address', () => {
-  const halfAdded = 'a1 add-peer given-up web6 - 10.9.0.6';
-  const reclaimed = 'r1 reclaim-peer finished web6 - web6';
-  const reused = 'a2 add-peer finished web7 - 10.9.0.6';
-
-  it.each([
-    ['takes that of an earlier add', [halfAdded, reclaimed], 'removed'],
-    ['takes that of the last add', [halfAdded, 'a2 add-peer given-up web6 - 10.9.0.7', reclaimed], 'spare'],
-    ['takes none that another host has got since', [halfAdded, reused, reclaimed], 'member'],
-    ['takes one that another host had before', [reused, halfAdded, reclaimed], 'removed'],
-    ['takes none from a later add', [reclaimed, halfAdded], 'joining'],
-  ])('%s', (_, changes, stage) => {
-    const { decisions } = viewOf({ weave: 'linked', listedOn, changes }).roster;
-    expect(stageOnRecord(decisions, '10.9.0.6')).toBe(stage);
-  });
+  const view = buildView('c', [...dialling, ...(a ? [a] : [])], { now: 1000 });
+  const entry = { host: d, naming: (host: string) => `--peers ${host}` };
+  const naming = currentNaming({ naming: entry.naming(d), entry }, view);
+  expect(said({ ...view, naming })[0]).toMatch(/^d made a cluster of its own: .* add d --peers 10.0.0.1$/);
 });

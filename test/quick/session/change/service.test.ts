@@ -77,10 +77,11 @@ it('adds a host that isn’t in the config, once it is known who is a peer', asy
   });
   await Promise.resolve();
   await Promise.resolve();
-  expect([session.snapshot().inventory.hosts, isReady]).toEqual([[host], false]);
+  expect(isReady).toBe(false);
   filesRead = true;
   session.set(session.snapshot());
   await ready;
+  expect(session.snapshot().inventory.hosts).toEqual([host]);
   expect(service.plan({ kind: 'add-peer', target: host.address, reason: '' }).ok).toBe(true);
   service.forget(host.address);
   expect(session.snapshot().inventory.hosts).toEqual([]);
@@ -128,7 +129,7 @@ describe('an unfinished change', () => {
 it.each<[ChangeKind, string | null, string | null]>([
   ['add-peer', removed, null],
   ['add-peer', h1, `a (${h1}) is already a peer of prod.`],
-  ['restart-peer', '10.9.9.9', '10.9.9.9 is not in the config here.'],
+  ['restart-peer', '10.9.9.9', '10.9.9.9 is no host of prod.'],
   ['restart-peer', removed, `${removed} is not a peer of prod. To add it: weave-console add ${removed}`],
   ['restart-peer', null, 'restart: which host?'],
   ['restart-all', h2, 'restart is for all peers of prod, not for one.'],
