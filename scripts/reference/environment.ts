@@ -63,6 +63,7 @@ export const peerFiles: readonly Definition[] = [
     'The times, exit codes and last output of the last restart that the host ran by itself.',
   ],
   [`${hostDefaults.stateDir}/job.output`, 'The output of that restart, while it runs.'],
+  [`${hostDefaults.stateDir}/patched`, 'The change that last ran the hook `patch`, and its result.'],
   [`${hostDefaults.stateDir}/drained`, 'The change that has drained the host.'],
   [
     `${hostDefaults.stateDir}/after-start-owed`,

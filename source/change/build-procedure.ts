@@ -10,6 +10,7 @@ import { adoptHostLists } from './applications/host-lists.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { withAbsentPeersSaved } from './engine/absence.ts';
+import { withPatchHook } from './hooks/patch.ts';
 import type { StoredParams } from './params.ts';
 import {
   type Checklist,
@@ -26,7 +27,15 @@ import { withObserverCheck } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
 import { startsAfterChange } from './steps/start-after-change.ts';
 import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
-import { hostsOfTurns, ownSteps, type Turn, turnsOf } from './steps/turn.ts';
+import {
+  type ChangeScope,
+  type ChecklistItem,
+  hostsOfTurns,
+  isStep,
+  ownSteps,
+  type Turn,
+  turnsOf,
+} from './steps/turn.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 import { stepsOfChecklist } from './turn/checklist.ts';
 import { assertWeaveOnlyInTurns } from './turn/placement.ts';
@@ -159,17 +168,25 @@ function completeChecklist(
   runId: string,
 ): Pick<Procedure, 'turns' | 'steps'> {
   // There may be hundreds of steps, and every update of the run asks for them.
+  const scopeOf = (saved: SavedState, items: readonly ChecklistItem[]): ChangeScope => ({
+    id: runId,
+    kind: spec.kind,
+    isWayBack: spec.isWayBack === true,
+    hosts,
+    saved,
+    turns: items.flatMap(turnsOf),
+  });
   const itemsOf = memoize((saved: SavedState) => {
     const { rollback } = checklist;
     const items = (rollback && isRollingBack({ saved }) ? rollback : checklist).steps(saved);
     assertWeaveOnlyInTurns(items, spec);
-    return items;
+    const scope = scopeOf(saved, items);
+    return items.map((item) => (isStep(item) || 'lockstep' in item ? item : withPatchHook(item, scope)));
   });
   const turns = (saved: SavedState) => itemsOf(saved).flatMap(turnsOf);
   const stepsOf = (saved: SavedState) => {
     if (spec.skipsTurnSafeguards) return itemsOf(saved).flatMap(ownSteps);
-    const change = { id: runId, kind: spec.kind, isWayBack: spec.isWayBack === true, hosts, saved };
-    return stepsOfChecklist(itemsOf(saved), { ...change, turns: turns(saved) }, testedHosts);
+    return stepsOfChecklist(itemsOf(saved), scopeOf(saved, itemsOf(saved)), testedHosts);
   };
   const steps = memoize((saved: SavedState) => withExtendedPreCheck(stepsOf, saved, hosts, turns(saved)));
   // Most steps and forecasts save nothing new, and the steps for 30 peers take megabytes.

@@ -20,6 +20,7 @@ export const scenarioDescriptions = {
   'old-weave': 'weave needs an upgrade before Docker is updated',
   containers: 'a healthy cluster with containers',
   applications: 'three replicas with a health check and a hook, under units that need weave',
+  'patch-day': 'the same replicas, on hosts with a hook patch; some need a reboot',
   'cut-off': 'a flushed firewall, and a link that loses large packets',
   'slow-links': 'a healthy cluster with slow SSH connections',
   big: 'a healthy cluster of 100 peers',

@@ -4,7 +4,7 @@ import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
 import { type ScenarioName, USUAL_CONTAINERS } from './scenario-names.ts';
 import { movedAddress, type Testbed } from './testbed.ts';
-import { installReadyHook, runReplica, runWorkload } from './workload.ts';
+import { installPatchHook, installReadyHook, runReplica, runWorkload } from './workload.ts';
 import { runningWeaver, SIGKILL_EXIT_CODE } from './world/host.ts';
 import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
 
@@ -63,16 +63,22 @@ const withContainers =
     return scenario(testbed);
   };
 
+function runShop({ peers }: Testbed): void {
+  for (const machine of peers.slice(0, 3)) {
+    runReplica(machine);
+    installReadyHook(machine);
+  }
+}
+
 const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   healthy,
   idle,
   big: healthy,
   containers: withContainers(healthy),
-  applications: healthyThen(({ peers }) => {
-    for (const machine of peers.slice(0, 3)) {
-      runReplica(machine);
-      installReadyHook(machine);
-    }
+  applications: healthyThen(runShop),
+  'patch-day': healthyThen((testbed) => {
+    runShop(testbed);
+    for (const [index, machine] of testbed.peers.entries()) installPatchHook(machine, index % 2 === 0);
   }),
   // One peer has lost weave's firewall rules, and two others lose large packets between them.
   'cut-off': withContainers(

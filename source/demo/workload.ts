@@ -1,4 +1,5 @@
 import { HOOKS_FOLDER, hookPath } from '../host/hooks.ts';
+import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import { Service } from './machine/service.ts';
 import { type ContainerSpec, runContainer } from './world/containers.ts';
@@ -44,6 +45,14 @@ export const installReadyHook = ({ files }: Machine): void => {
     '#!/bin/sh\n[ ! -e run/shop-behind ] || { echo catching up; exit 1; }\n',
     0o755,
   );
+};
+
+/** Installs a hook `patch` that takes a few seconds. With `hasNewKernel`, it asks for a reboot. */
+export const installPatchHook = ({ files }: Machine, hasNewKernel: boolean): void => {
+  for (const folder of [HOOKS_FOLDER, 'boot', 'run']) files.folder(folder);
+  const kernel = [`echo 6.1.0-41-amd64 >${hostPaths.nextKernel}`, `touch ${hostPaths.rebootRequired}`];
+  const lines = ['#!/bin/sh -e', 'sleep 3', ...(hasNewKernel ? kernel : []), 'echo 7 packages upgraded'];
+  files.write(hookPath('patch'), `${lines.join('\n')}\n`, 0o755);
 };
 
 /** What a replica logs once it can't start. */

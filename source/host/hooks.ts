@@ -7,8 +7,11 @@ import { describeReason } from './reasons.ts';
 
 export const HOOKS_FOLDER = '/etc/weave-console/hooks';
 
-export const HOOK_NAMES = ['ready', 'before-stop', 'after-start'] as const;
+export const HOOK_NAMES = ['ready', 'before-stop', 'patch', 'after-start'] as const;
 export type HookName = (typeof HOOK_NAMES)[number];
+
+/** The file by which a host says that it needs a reboot, as on Debian. */
+export const REBOOT_REQUIRED = '/run/reboot-required';
 
 export const hookPath = (name: string): string => `${HOOKS_FOLDER}/${name}`;
 
@@ -54,6 +57,13 @@ export type Debt = {
   readonly flaws?: readonly HookFlaw[];
 };
 
+/** The last run of the hook `patch`. It has no `result` until it has ended. */
+export type PatchRun = {
+  readonly change: string;
+  readonly result: HookRun | null;
+  readonly needsReboot: boolean;
+};
+
 export type HookFacts = {
   readonly hooks: readonly Hook[];
   /** The files that were probably meant to be a hook which the host lacks. */
@@ -62,6 +72,7 @@ export type HookFacts = {
   readonly debt: Debt | null;
   /** The last drain. `stoppedAt` is when the stop followed, in seconds by the host's clock; null until then. */
   readonly drain: { readonly change: string; readonly stoppedAt: number | null } | null;
+  readonly patch?: PatchRun;
 };
 
 const MAX_LAST_LINES = 5;
@@ -102,6 +113,7 @@ const SET_ASIDE = /(?:~|\.(?:bak|old|orig|off|disabled|sample|example|swp|dpkg-\
 const SPELLINGS: Readonly<Record<HookName, RegExp>> = {
   ready: /^(?:is)?read(?:y|iness)$/,
   'before-stop': /^(?:before|pre)stop$/,
+  patch: /^patch$/,
   'after-start': /^(?:after|post)start$/,
 };
 
@@ -144,6 +156,13 @@ export function readDebt(fields: ProbeFields): Debt | null {
   };
 }
 
+/** Parses the file that `hooks/patch.sh` writes. */
+function parsePatchRun([head, ...output]: readonly string[]): PatchRun | undefined {
+  if (!head) return undefined;
+  const [change = '', state] = clean(head, 200).split(' ');
+  return { change, result: parseHookRuns(output)[0] ?? null, needsReboot: state === 'needs-reboot' };
+}
+
 /** Parses what `probe/hooks.sh` prints. */
 export function readHookFacts(fields: ProbeFields): HookFacts {
   const hooks = HOOK_NAMES.flatMap((name) => readHook(fields, name));
@@ -157,6 +176,7 @@ export function readHookFacts(fields: ProbeFields): HookFacts {
       return file === undefined ? [] : { file, name };
     }),
     debt: readDebt(fields),
+    patch: parsePatchRun(fields.all('hook-patched')),
     drain: change ? { change, stoppedAt: state === 'stopped' ? (parseInteger(time) ?? 0) : null } : null,
   };
 }

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
+import { hostWork } from './host-work.ts';
 import { loggedAddressChange, loggedDowntime, loggedJointOutage, loggedOutage } from './outage.ts';
 
 // The format of the journal: the log that this machine keeps of a change, with one JSON entry
@@ -182,6 +183,8 @@ const closed = entrySchema('closed', {
   ended: text.optional(),
   /** Those of this session. */
   jointOutages: z.array(loggedJointOutage).readonly().optional().catch(undefined),
+  /** What a maintenance has done to each host, in any session. */
+  hostWork: z.array(hostWork).readonly().optional().catch(undefined),
   addressChanges: z.array(loggedAddressChange).readonly().optional().catch(undefined),
   /** What the final check could not look at or prove, as sentences. */
   notChecked: z.array(text).optional(),

@@ -32,7 +32,7 @@ export type Handover = z.infer<typeof handover>;
 
 /** The schema of `ChangeSummary`. */
 export const changeSummary = z
-  .object({ people: texts, accepted: texts, outages: texts, downtimes: texts })
+  .object({ people: texts, accepted: texts, work: texts, outages: texts, downtimes: texts })
   .readonly();
 
 /** The rows of a change's record that no single log has if the change was handed over. */

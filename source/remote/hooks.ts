@@ -10,6 +10,8 @@ import { weaveSetupArguments } from './weave.ts';
 
 /** The time limit of before-stop and of after-start. Load balancers commonly take 5 minutes for a drain. */
 export const HOOK_TIME: Millis = 600_000;
+/** The time limit of `patch`. */
+export const PATCH_TIME: Millis = 3_600_000;
 /** The time limit of `ready`, which is repeated. It runs within a reading, and that must stay fresh. */
 export const READY_TIME: Millis = 20_000;
 /** How long a host waits for weave and its units before after-start. */
@@ -19,6 +21,12 @@ const RUN_TIME = HOOK_TIME + 30_000;
 
 /** The exit code if the host is not drained, and weave was left alone. */
 export const EXIT_NOT_DRAINED = 78;
+
+/** The exit code if `patch` has not begun. */
+export const EXIT_PATCH_NOT_BEGUN = 78;
+
+/** The name of the command that begins `patch`. The lock's fence leaves its flock to a command of this name. */
+export const PATCH_NAME = 'hook-patch';
 
 /** The exit code if after-start has not run, and the host waits for a link. */
 export const EXIT_UNLINKED = 75;
@@ -54,11 +62,11 @@ export const clearDebtLine = (host: HostConfig): string => `rm -f ${typedPath(ho
 export const payDebtLine = (host: HostConfig, occasion: Occasion): string =>
   `${hookLine(host, 'after-start', occasion)} && ${clearDebtLine(host)}`;
 
-const setupArguments = (host: HostConfig, occasion: Occasion): readonly string[] => [
+const setupArguments = (host: HostConfig, occasion: Occasion, limit = HOOK_TIME): readonly string[] => [
   host.stateDir,
   host.layout?.root ?? '',
   formatOccasion(host, occasion),
-  String(HOOK_TIME / 1000),
+  String(limit / 1000),
 ];
 
 /** Returns weave's control address, and the name of its container. */
@@ -136,6 +144,15 @@ export const putBackCommand = (
       says: hooks.afterStart && hookLine(host, 'after-start', occasion),
     },
   );
+
+/** Builds the command that begins the hook `patch`, if that still has this checksum. The hook outlives the command. */
+export const patchCommand = (host: HostConfig, occasion: Occasion, digest: string): Command<'changes'> =>
+  changes(PATCH_NAME, scripts.hooksPatch, [...setupArguments(host, occasion, PATCH_TIME), digest], 60_000, {
+    says: hookLine(host, 'patch', occasion),
+  });
+
+export const rebootCommand = (): Command<'changes'> =>
+  changes('reboot', scripts.reboot, [], 30_000, { says: 'systemctl reboot' });
 
 /** Builds the command that runs after-start once weave is back, and with `awaitsUnits` its units, too. */
 export function afterStartCommand(

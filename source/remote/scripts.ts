@@ -12,6 +12,8 @@ import hooksAfterStart from './scripts/hooks/after-start.sh' with { type: 'text'
 import hooksAround from './scripts/hooks/around.sh' with { type: 'text' };
 import hooksDrain from './scripts/hooks/drain.sh' with { type: 'text' };
 import hooksLaunchDrain from './scripts/hooks/launch-drain.sh' with { type: 'text' };
+import hooksLaunchPatch from './scripts/hooks/launch-patch.sh' with { type: 'text' };
+import hooksPatch from './scripts/hooks/patch.sh' with { type: 'text' };
 import hooksPutBack from './scripts/hooks/put-back.sh' with { type: 'text' };
 import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
 import jobRun from './scripts/job/run.sh' with { type: 'text' };
@@ -114,6 +116,7 @@ import probeUnitValuesAwk from './scripts/probe/unit-values.awk' with { type: 't
 import probeUnitWordsAwk from './scripts/probe/unit-words.awk' with { type: 'text' };
 import probe from './scripts/probe.sh' with { type: 'text' };
 import probeExtended from './scripts/probe-extended.sh' with { type: 'text' };
+import reboot from './scripts/reboot.sh' with { type: 'text' };
 import report from './scripts/report.sh' with { type: 'text' };
 import reportInContainer from './scripts/report-in-container.sh' with { type: 'text' };
 import stamps from './scripts/stamps.sh' with { type: 'text' };
@@ -148,6 +151,7 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 const includes = {
   'connection/inside.sh': connectionInside,
   'hooks/drain.sh': hooksDrain,
+  'hooks/patch.sh': hooksPatch,
   'job/run.sh': jobRun,
   'lib/keep.sh': libKeep,
   'lib/start-units.sh': libStartUnits,
@@ -263,6 +267,8 @@ export const scripts = {
   hooksAfterStart: assemble(hooksAfterStart),
   hooksAround: assemble(hooksAround),
   hooksDrain: assemble(hooksLaunchDrain),
+  hooksPatch: assemble(hooksLaunchPatch),
+  reboot: assemble(reboot),
   hooksPutBack: assemble(hooksPutBack),
   jobLaunch: assemble(jobLaunch),
   linkLog: assemble(linkLog),

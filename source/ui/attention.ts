@@ -4,10 +4,10 @@ import type { ScreenContext } from './screen-context.ts';
 import { isChangeOpen } from './screen-context.ts';
 
 /**
- * Whether the console needs a person: `wait` while it works, a text for the window title once it does, or
- * null if idle. The text is `TOPIC: HEADLINE`, such as `prime: done`.
+ * Whether the console needs a person: `wait` while it works, `unattended` if nobody is expected to watch that, a text
+ * for the window title once it does, or null if idle. The text is `TOPIC: HEADLINE`, such as `prime: done`.
  */
-export type Attention = 'wait' | `${string}: ${string}` | null;
+export type Attention = 'wait' | 'unattended' | `${string}: ${string}` | null;
 
 /** Returns the attention that the change, or the prime screen, needs now. */
 export const neededAttention = ({ panel, change, state, model: { view } }: ScreenContext): Attention => {
@@ -21,7 +21,10 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
   // A person who has paused the change is at the terminal already.
   const isPaused = change?.run.ended?.how === 'paused' && !change.run.pausing;
   if (isPaused) return null;
-  if (panel.kind === 'busy') return 'wait';
+  if (panel.kind === 'busy') {
+    const isUnattended = change?.steps.some(({ id, stage }) => stage === 'update' && change.run.sent.has(id));
+    return isUnattended ? 'unattended' : 'wait';
+  }
   const topic = panel.kind === 'decision' ? 'decide' : panel.shortTitle;
   const headline = panel.lines.find(({ label }) => label || !panel.interruptsWait);
   const headlineWithoutLabel = headline?.text.slice(headline.label?.length);
@@ -56,11 +59,12 @@ export const createAttentionSignal = (write: (text: string) => void, now: () => 
   return (need: Attention, interruptsWait = false): void => {
     // A terminal that can't restore a title gets an empty one.
     if (hasTitle) write(`${setTitle('')}${restoreTitle}`);
-    const needsPerson = need !== 'wait' && need !== null;
+    const needsPerson = need !== 'wait' && need !== 'unattended' && need !== null;
     const calls = needsPerson && isCallDue(interruptsWait);
     hasTitle = needsPerson && (calls || hasTitle || interruptsWait);
     if (hasTitle) show(need, calls);
-    if (need === 'wait') waitsSince ??= now();
+    if (need === 'unattended') waitsSince = Number.NEGATIVE_INFINITY;
+    else if (need === 'wait') waitsSince ??= now();
     else waitsSince = null;
   };
 };

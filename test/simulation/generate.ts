@@ -1,6 +1,7 @@
 import { seededRandom } from '../../source/demo/world/random.ts';
 import { generateWithApplications } from './applications/generate.ts';
 import { generateWithHooks } from './hooks/generate.ts';
+import { generateWithPatches } from './hooks/patch-day.ts';
 import { generateBadMoment } from './moments/generate.ts';
 import { EVENING, plots } from './plots.ts';
 import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
@@ -22,6 +23,7 @@ export const namingTraits = (seed: number): string => {
 export const generate = (seed: number): Schedule => {
   if (seed % 10 === 0) return generateWithApplications(seed);
   if (seed % 10 === 3) return generateBadMoment(seed);
+  if (seed % 20 === 17) return generateWithPatches(seed);
   if (seed % 20 === 19) return generateWithHooks(seed);
   const random = seededRandom(seed);
   const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;

@@ -22,6 +22,12 @@ export const plants = {
     right: "const hasOurRecord = expected.kind === 'own';",
     wrong: "const hasOurRecord = expected.kind !== 'exact';",
   },
+  // The result of the hook patch is forgotten as soon as it has one.
+  'second-patch': {
+    file: 'source/change/hooks/patch.ts',
+    right: 'return run?.change === change ? run : null;',
+    wrong: 'return run?.change === change && run.result === null ? run : null;',
+  },
   'no-fence': {
     file: 'source/session/change/send-commands.ts',
     right: 'fence.wrap(command)',

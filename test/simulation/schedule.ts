@@ -109,7 +109,8 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `service`, `jobs`: a host gets a replica of a service, or short jobs that start all the time.
  * - `hang-replica`, `crash-replica`, `stop-replica`: a replica runs without serving, exits with 1 at each start, or is stopped by hand.
  * - `hang-start`, `hang-stop`: a replica is restarted, and its unit stays `activating` or `deactivating`, or its container `created`.
- * - `hooks`, `drains`: a host gets all three hooks, or a before-stop that takes this long and an after-start.
+ * - `hooks`, `drains`: a host gets all hooks but patch, or a before-stop that takes this long and an after-start.
+ * - `patches`, `new-kernel`: a host gets a hook patch that takes this long, or asks for a reboot.
  * - `await-service`: the hook after-start of a host waits until its replicas serve.
  * - `return-moved`, `return-rekeyed`, `never-return`: a host has another address or other host keys after its next reboot, or stays off.
  * - `return-refusing`, `return-booting`: it then refuses the login until somebody mends that, or only while it boots.
@@ -134,6 +135,8 @@ const forms = {
     'hang',
     'break-app',
     'drains',
+    'patches',
+    'break-patch',
     'return-rekeyed',
     'return-refusing',
     'return-booting',
@@ -154,6 +157,7 @@ const forms = {
     'replicas',
     'stop-app',
     'hooks',
+    'new-kernel',
     'await-service',
     'return-moved',
     'never-return',

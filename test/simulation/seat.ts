@@ -102,7 +102,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
   const mayStayStopped = (confirmed: readonly Step[]): boolean => {
     const { run, steps } = screen();
     const has = (some: readonly Step[], verb: string) => some.some(({ id }) => id.startsWith(verb));
-    if (!has(confirmed, 'stop') || has(confirmed, 'start')) return false;
+    if (!has(confirmed, 'stop') || (has(confirmed, 'start') && !has(confirmed, 'patch'))) return false;
     const { lines } = describeChange(run, steps, process.now());
     return !has(steps, 'start') || lines.some(({ text }) => text.includes('weave stays stopped'));
   };

@@ -14,8 +14,9 @@ import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { runWorkload } from '../../source/demo/workload.ts';
 import { rebootContainers } from '../../source/demo/world/containers.ts';
 import { collectFindings } from '../../source/findings/index.ts';
-import { HOOK_NAMES, hookPath } from '../../source/host/hooks.ts';
+import { hookPath } from '../../source/host/hooks.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
+import { RESTART_HOOKS } from '../simulation/hooks/faults.ts';
 import { DRAINED, hookState, installHook, OWED } from '../simulation/world/hook-scripts.ts';
 import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
@@ -30,7 +31,7 @@ describe('in simulated time', () => {
   const open = async (scenario: ScenarioName = 'healthy', peers = 3) => {
     const site = await openSite({ scenario, peers });
     const machine = (id: string) => site.demo.testbed.machine(id);
-    for (const peer of site.demo.testbed.peers) for (const name of HOOK_NAMES) installHook(peer, name);
+    for (const peer of site.demo.testbed.peers) for (const name of RESTART_HOOKS) installHook(peer, name);
     const calls = (id: string) =>
       hookState(machine(id))
         .calls.map(({ name, weaveRuns }) => (weaveRuns ? name : `${name}(weave is down)`))
@@ -601,7 +602,7 @@ describe('with the real scripts', () => {
   it('a host is put back although the console is killed', async () => {
     const site = await openSite({ scenario: 'applications', peers: 2 });
     const machine = site.demo.testbed.machine('h2');
-    for (const name of HOOK_NAMES) installHook(machine, name, 'echo $WEAVE_CONSOLE_HOOK >>calls');
+    for (const name of RESTART_HOOKS) installHook(machine, name, 'echo $WEAVE_CONSOLE_HOOK >>calls');
     // With a unit and an added name, the job has all of its parts.
     Object.assign(machine.services[0]?.container ?? {}, {
       dnsNames: ['shop-2.weave.local', 'orders.weave.local'],

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { currentUnresolvedChecks } from '../../source/change/engine/preconditions.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
-import { HOOK_NAMES } from '../../source/host/hooks.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
+import { RESTART_HOOKS } from '../simulation/hooks/faults.ts';
 import { hookState, installHook } from '../simulation/world/hook-scripts.ts';
 import { addresses, begin, resume, unfinished } from '../support/change/change-test.ts';
 import type { MemorySite } from '../support/change/memory-site.ts';
@@ -50,7 +50,7 @@ const untilBlocked = (change: ActiveChange, step: string, text: RegExp) =>
   });
 
 const withHooks = (site: MemorySite) => {
-  for (const peer of machines(site)) for (const name of HOOK_NAMES) installHook(peer, name);
+  for (const peer of machines(site)) for (const name of RESTART_HOOKS) installHook(peer, name);
 };
 
 describe('the rollback of a rolling change', () => {

@@ -47,6 +47,7 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     states: five('ready ready'),
     findings: [],
   },
+  'patch-day': { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
   containers: { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
   'cut-off': {
     code: 3,

@@ -5,6 +5,7 @@ import { type DockerOutage, dockerOutageOf, isDockerIn } from '../../host/docker
 import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
+import { PATCH_TIME } from '../../remote/hooks.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost, silenceTexts } from '../checks/host-lookup.ts';
 import { hostsReachedThrough } from '../checks/network/jump-host.ts';
@@ -17,7 +18,15 @@ import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { movesDuring } from '../history/next-steps.ts';
 import { activeHosts } from '../hooks/state.ts';
-import { maintenanceOf, provedHost, type Step, startsWeave, stopsWeave } from '../steps/step.ts';
+import {
+  isHostWork,
+  maintenanceOf,
+  provedHost,
+  type Step,
+  startsWeave,
+  stepHosts,
+  stopsWeave,
+} from '../steps/step.ts';
 import { buildTasks } from '../tasks/tasks.ts';
 import {
   indentedLine,
@@ -31,7 +40,7 @@ import {
 import { unpassedNote } from './task-outcome.ts';
 import type { StepState, Wait } from './wait.ts';
 
-// What the screen says while a person patches or reboots a host.
+// What the screen says while a host is patched or rebooted.
 
 /** A server with much memory and many disks may take this long to boot. */
 const USUAL_REBOOT: Millis = 600_000;
@@ -43,16 +52,23 @@ type HostWork = {
   readonly since: Millis;
 };
 
+function hostToldToReboot(run: Run): HostAddress | null {
+  const step = currentStep(run);
+  return step?.stage === 'reboot' && run.phases[run.at]?.phase === 'verifying' ? step.on : null;
+}
+
 /** Returns the work that the current step waits for; null if it waits for none. */
 export function currentWork(run: Run, now: Millis): HostWork | null {
   const { context, phases, at, skipping, saved, ended } = run;
   const [step, phase] = [currentStep(run), phases[at]];
-  const host = maintenanceOf(step)?.host;
+  const rebooting = hostToldToReboot(run);
+  const host = rebooting ?? maintenanceOf(step)?.host;
   if (!step || !host || !context || !phase || !('since' in phase) || ended) return null;
   if (skipping.has(step.id) || step.autoSkipReason?.(saved)) return null;
   const { state } = lookUpHost(context, host);
   const isLoggingIn = phase.phase === 'verifying' && loginWaitsFor(state?.poll ?? null) !== undefined;
-  const stage = isLoggingIn ? 'away' : (rebootStage(context, host) ?? 'stopped');
+  const stageWhileUp = rebooting ? 'away' : 'stopped';
+  const stage = isLoggingIn ? 'away' : (rebootStage(context, host) ?? stageWhileUp);
   if (stage === 'stopped') return { host, stage, since: phase.since };
   if (stage === 'booted') return { host, stage, since: Math.max(phase.since, state?.since ?? 0) };
   const since = Math.max(phase.since, state?.lastReading?.at ?? 0);
@@ -146,9 +162,23 @@ function rebootWait(run: Run, step: Step, context: CheckContext, { host, stage, 
     seen: run.lock.kind === 'suspended' ? [...seen, indentedLine(describeLockNeed(host, behind))] : seen,
     obstacles: isOverdue && !isBack ? [{ text: overdue }] : [],
     outlook: hasMoved ? '' : 'The change goes on by itself.',
-    actions: [...(run.lock.kind === 'held' && !docker ? skipAction(run, step) : []), leaveAction(run)],
+    actions: [
+      ...(run.lock.kind === 'held' && !docker && maintenanceOf(step) ? skipAction(run, step) : []),
+      leaveAction(run),
+    ],
   };
 }
+
+const updateWait = (run: Run, step: Step, since: Millis): Wait => ({
+  title: 'patching',
+  awaited: msg`The hook patch runs on ${hostRef(step.on)}.`,
+  since,
+  hosts: stepHosts(step),
+  needs: 'login',
+  usualTime: PATCH_TIME,
+  outlook: `The change goes on when the hook has passed. The host ends it after ${formatDuration(PATCH_TIME)}.`,
+  actions: [onlyInKeyBar(leaveAction(run))],
+});
 
 /** For so long the lock may disagree with the polls on whether a jump host is up. */
 const LOCK_LAG: Millis = 30_000;
@@ -174,6 +204,9 @@ function isLockAsExpected(
 /** Says how far the work on a host has come; null if there is none, or something else needs a person first. */
 export function maintenanceState(run: Run, now: Millis): StepState | null {
   const [step, work, { context }] = [currentStep(run), currentWork(run, now), run];
+  const phase = run.phases[run.at];
+  if (step?.stage === 'update' && phase?.phase === 'verifying' && run.lock.kind === 'held')
+    return updateWait(run, step, phase.since);
   if (!step || !work || !context || !isLockAsExpected(run, context, work)) return null;
   if (work.stage !== 'stopped' || run.lock.kind === 'suspended') return rebootWait(run, step, context, work);
   const isOpen = ['ready', 'verifying'].includes(run.phases[run.at]?.phase ?? '');
@@ -210,7 +243,8 @@ function describeStep({ sent }: Run, step: Step, phase: Status['phase']): string
   if (phase === 'failed') return 'a step has failed';
   if (phase === 'uncertain') return 'result unknown';
   if (stopsWeave(step)) return phase === 'running' || sent.has(step.id) ? 'stopping weave' : 'next';
-  if (maintenanceOf(step)) return 'checking';
+  if (step.stage === 'update' && (phase === 'running' || phase === 'verifying')) return 'patching';
+  if (isHostWork(step)) return 'checking';
   if (startsWeave(step)) return phase === 'ready' ? 'ready to start weave' : 'starting weave';
   return 'waiting for applications';
 }

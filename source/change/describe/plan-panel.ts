@@ -7,6 +7,7 @@ import { type CheckRecord, isBlocking } from '../checks/result.ts';
 import type { Run } from '../engine/run.ts';
 import { fitRow } from '../row.ts';
 import { commandOf, hostAddresses, maintenanceOf, optionalReason, type Step } from '../steps/step.ts';
+import { hostsOfTurns, isUnattended } from '../steps/turn.ts';
 import { buildTasks, type Task, tasksToConfirm } from '../tasks/tasks.ts';
 import { fullTitle, renderForRun } from '../tasks/titles.ts';
 import { commandTexts, shownPath } from './effects.ts';
@@ -55,10 +56,21 @@ function rowLines(run: Run): readonly DraftLine[] {
 
 const labelledLine = (label: string, text: Message) => indentedLine(text, 'plain', label.padEnd(LABEL_WIDTH));
 
-const patchDayLines = ({ procedure }: Run): readonly DraftLine[] => [
-  labelledLine('Hosts', msg`${listHosts(hostAddresses(procedure.hosts))}, one after the other`),
-  labelledLine('On each', 'stop weave, wait while you patch or reboot, start weave'),
-];
+const patchedHosts = (run: Run) => hostsOfTurns(run.procedure.turns(run.saved), isUnattended);
+
+function patchDayLines(run: Run): readonly DraftLine[] {
+  const [all, patched] = [hostAddresses(run.procedure.hosts), patchedHosts(run)];
+  const others = all.filter((id) => !patched.includes(id));
+  const byHand = 'wait while you patch or reboot';
+  const work = patched.length > 0 ? 'run the hook patch, reboot if needed' : byHand;
+  return [
+    labelledLine('Hosts', msg`${listHosts(all)}, one after the other`),
+    labelledLine('On each', `stop weave, ${work}, start weave`),
+    ...(patched.length > 0 && others.length > 0
+      ? [labelledLine('By hand', msg`${listHosts(others)}: no hook patch, so the change waits for you`)]
+      : []),
+  ];
+}
 
 /** Lists the files that the steps write, the first with its full path and the others by name. Null if none. */
 function listFiles(run: Run, steps: readonly Step[]): string | null {
@@ -161,7 +173,10 @@ const changesLocalConfig = (run: Run): boolean => run.procedure.addressChange !=
 function describeConfirmations(run: Run, tasks: readonly Task[]): string {
   if (tasks.length === 0) return changesLocalConfig(run) ? 'No peer needs a change.' : 'No change is needed.';
   if (tasks.length === 1) return 'You confirm this step.';
-  if (run.procedure.isPatchDay) return 'You confirm each stop and each start.';
+  if (run.procedure.isPatchDay)
+    return patchedHosts(run).length > 0
+      ? 'You confirm the first host, then the rest.'
+      : 'You confirm each stop and each start.';
   return `You confirm each of the ${tasks.length} steps.`;
 }
 

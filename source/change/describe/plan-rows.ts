@@ -14,7 +14,7 @@ import { allSteps } from '../engine/run-update.ts';
 import { listPlannedHooks } from '../hooks/describe.ts';
 import { listOrCount, type Row } from '../row.ts';
 import { describeLeftOutObservers } from '../steps/observers.ts';
-import { hostAddresses, maintenanceOf } from '../steps/step.ts';
+import { hostAddresses, isHostWork, maintenanceOf, stepHosts } from '../steps/step.ts';
 import { buildTasks } from '../tasks/tasks.ts';
 import { areContainersKnown, containerNames, describeTimeWithout, plannedOutages } from './risks.ts';
 
@@ -52,7 +52,9 @@ const outages: Subject = (run, context) =>
   });
 
 const jumpHosts: Subject = (run, context) => {
-  const worked = allSteps(run).flatMap((step) => maintenanceOf(step)?.host ?? []);
+  const worked = allSteps(run).flatMap((step) =>
+    isHostWork(step) && step.stage !== 'update' ? stepHosts(step) : [],
+  );
   return worked
     .filter((id) => hostsReachedThrough(context, id).length > 0)
     .map((id) => ({

@@ -332,7 +332,7 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
  * of weave. Only peers have a page with their log, and it says nothing of a hook.
  */
 const logAction = ({ context }: Run, { on, wait, stage }: Step): readonly PanelAction[] => {
-  if (wait.failFastReason && stage !== 'after-start' && context?.view.peers.some(({ id }) => id === on))
+  if (wait.failFastReason && stage === undefined && context?.view.peers.some(({ id }) => id === on))
     return [panelAction('log', "show the unit's log", 'log')];
   return [];
 };

@@ -78,6 +78,7 @@ export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): rea
     ['Plan file', opened.plan ?? ''],
     ...(isBrief ? [] : warningFacts(accepted.length > 0 ? accepted : [noWarnings])),
     ['No majority', missingHostsNote],
+    ...record.work.map((text): LabeledValue => ['Maintenance', text]),
     ...record.outages.map((text): LabeledValue => ['Outage', text]),
     ...record.downtimes.map((text): LabeledValue => ['Downtime', text]),
     ...record.addressChanges.map((text): LabeledValue => ['New address', text]),

@@ -12,10 +12,12 @@ import {
   commandOf,
   completesStart,
   isAlreadyDone,
+  isHostWork,
   type Step,
   stepCommands,
   stepDiff,
   stepHosts,
+  stopsWeave,
 } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import { overriddenChecks, stepCommand } from './preconditions.ts';
@@ -144,13 +146,15 @@ export const laterTurns = (run: Run, { group }: Step, { steps: shown }: Question
   const hasFinishedTurn = all.some((step, index) => {
     const phase = phases[index];
     const wasCarriedOut = phase?.phase === 'done' && !phase.already;
-    return isOtherTurn(step) && commandOf(step)?.weave === 'starts' && wasCarriedOut;
+    // After a reboot, weave may have started by itself.
+    return isOtherTurn(step) && (commandOf(step)?.weave === 'starts' || isHostWork(step)) && wasCarriedOut;
   });
-  if (!group?.isTurn || !hasFinishedTurn || context === null) return [];
+  const shownSteps = all.filter(({ id }) => shown.has(id));
+  // The rest of a turn says nothing of how the others would begin.
+  const isRest = shownSteps.some(({ hasOwnTitle }) => hasOwnTitle) && !shownSteps.some(stopsWeave);
+  if (!group?.isTurn || !hasFinishedTurn || isRest || context === null) return [];
 
-  const shownEffects = new Set(
-    all.filter(({ id }) => shown.has(id)).map((step) => visibleEffect(step, context)),
-  );
+  const shownEffects = new Set(shownSteps.map((step) => visibleEffect(step, context)));
   const later = all.slice(at).filter((step) => isOtherTurn(step) && !sent.has(step.id));
   // The commands of a restore are not known in advance, so the confirmation of its restart covers it.
   const doesSameAsShown = (step: Step) =>

@@ -7,6 +7,7 @@ import { containersStoppingWithWeave } from '../checks/running.ts';
 import { estimateRestart } from '../outages/estimate.ts';
 import {
   commandOf,
+  isHostWork,
   type JointOutage,
   preparationOf,
   receivingHosts,
@@ -42,7 +43,8 @@ const willBeReset = (run: Run, id: HostAddress): boolean => {
 const timeUntilBack = ({ context }: Run, steps: readonly Step[], hosts: Outage['hosts']): Outage['lasts'] => {
   // Peers that restart together get one command. A single peer gets a stop and a start.
   if (withEffect(steps, 'restarts').length > 0) return estimateRestart(context, hosts, 'together');
-  if (withEffect(steps, 'starts').length > 0) return estimateRestart(context, hosts, 'alone');
+  if (withEffect(steps, 'starts').length > 0 && !steps.some(isHostWork))
+    return estimateRestart(context, hosts, 'alone');
   return 'until-started';
 };
 

@@ -307,6 +307,8 @@ export const recheckUncertain = (
   if (!areRead(context, hostsToRead(step), phase.since)) return [run, readEffects];
   if (run.lock.kind === 'held' && isOnlyRetryLeft(run, step, context))
     return checkWithEarlierReadings(run, step, phase.since);
+  if (step.wait.hasBegun?.(context))
+    return withEffects(withPhase(run, verifyingSince(phase.since)), { kind: 'evaluate' });
   const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];

@@ -17,6 +17,7 @@ import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
 import { hookOfDetour } from '../hooks/describe.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState, isRollingBack } from '../saved-state.ts';
+import { savedWork } from '../steps/host-work.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { hostAddresses, resetHostsOf, stepUndo } from '../steps/step.ts';
 import { currentTask, taskOfStep } from '../tasks/tasks.ts';
@@ -244,6 +245,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         parts: { ...('parts' in details && details.parts), ...entryParts({ next }) },
       };
       const drained = run.jointOutages && { jointOutages: loggedJointOutagesOf(run) };
+      const hostWork = savedWork(run.saved);
       return {
         kind: 'closed',
         ...stamp,
@@ -252,6 +254,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         ...details,
         ...leadsOn,
         ...drained,
+        ...(hostWork.length > 0 && { hostWork }),
       };
     }
   }

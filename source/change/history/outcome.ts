@@ -71,9 +71,10 @@ const undoForAuditLog = (run: Run, log: readonly JournalEntry[]): readonly strin
 /** Returns how a change ended by its log, as a key of `outcomeTexts`. */
 export const recordedOutcome = ({ problems, end }: ChangeRecord): string => problems?.kind ?? end;
 
-const summarize = ({ people, accepted, outages, downtimes }: ChangeRecord): ChangeSummary => ({
+const summarize = ({ people, accepted, work, outages, downtimes }: ChangeRecord): ChangeSummary => ({
   people: shortenForHandover(people),
   accepted: shortenForHandover(accepted),
+  work: shortenForHandover(work),
   outages: shortenForHandover(outages),
   downtimes: shortenForHandover(downtimes),
 });

@@ -83,6 +83,7 @@ const withoutOpenEnds = (record: ChangeRecord): ChangeRecord => ({
   ...record,
   ...record.settled,
   lacksLaterSteps: true,
+  work: [],
   stillStopped: [],
   remaining: [],
 });
@@ -92,11 +93,18 @@ const union = (...lists: readonly (readonly string[])[]): readonly string[] => [
 /** Adds what the peers say of the whole change. Their lists may be shortened, so those of the log stay. */
 const withSummary = (record: ChangeRecord, summary: Partial<ChangeSummary> | undefined): ChangeRecord => {
   if (summary === undefined) return record;
-  const { people = [], accepted = [], outages = record.outages, downtimes = record.downtimes } = summary;
+  const {
+    people = [],
+    accepted = [],
+    work = record.work,
+    outages = record.outages,
+    downtimes = record.downtimes,
+  } = summary;
   return {
     ...record,
     people: union(record.people, people),
     accepted: union(record.accepted, accepted),
+    work,
     outages,
     downtimes,
   };

@@ -7,6 +7,7 @@ import { type LockNote, parseLockNote } from '../../lock/note.ts';
 import { describeDowntimes } from '../applications/downtimes.ts';
 import { describeJointOutages, describeOpenOutages, describeOutages } from '../outages/describe.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
+import { describeWork } from '../steps/host-work.ts';
 import { loggedAcceptances } from './acceptances.ts';
 import { describeAddressChange } from './address-changes.ts';
 import { type Ending, loggedEnding, type ProblemKind, problemTexts, resultTexts } from './endings.ts';
@@ -82,6 +83,8 @@ export type ChangeRecord = {
   readonly notChecked: readonly string[];
   /** What is still wrong after its last step. */
   readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
+  /** Whether each host was patched and rebooted, and its kernels. */
+  readonly work: readonly string[];
   /** How long weave was down on each host, beside what was announced. */
   readonly outages: readonly string[];
   /** The outages and downtimes that were over when this log ended. Whoever went on has seen the end of the others. */
@@ -161,6 +164,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     outages: [...describeJointOutages(loggedJointOutages(log)), ...describeOutages(loggedOutages(log))].map(
       reader.say,
     ),
+    work: describeWork(closed?.hostWork ?? []).map(reader.say),
     settled: {
       outages: [
         ...describeJointOutages(loggedJointOutages(log).filter(({ seconds }) => seconds !== null)),

@@ -174,6 +174,7 @@ export const captureDebt = (context: CheckContext, id: HostAddress): SavedState 
   captureHooks(context, {
     ready: [],
     'before-stop': [],
+    patch: [],
     'after-start': hooksOn(context, id)?.debt ? [id] : [],
   });
 

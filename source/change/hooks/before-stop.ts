@@ -110,7 +110,7 @@ export function drainStep(turn: Turn, change: ChangeScope): Step | undefined {
 
 /** Warns at the stop of a hook that has come after the pre-check, and so won't run. */
 export const noUnplannedHooks = (turn: Turn): Safeguard | undefined =>
-  takesPeerOut(turn) ? { preconditions: [warnOfUnplannedHooks(turnHosts(turn))] } : undefined;
+  takesPeerOut(turn) ? { preconditions: [warnOfUnplannedHooks(turn)] } : undefined;
 
 /** For the steps that need the drain: its hooks must be able to run, and stay the ones that were confirmed. */
 export function drainGuard(turn: Turn, { saved }: ChangeScope): Safeguard | undefined {

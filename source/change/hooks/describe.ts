@@ -74,6 +74,7 @@ export function listPlannedHooks(turns: readonly Turn[], context: CheckContext):
   const isDue: Record<HookName, (id: HostAddress) => boolean> = {
     ready: () => true,
     'before-stop': (id) => mayRunWeave(context, id),
+    patch: (id) => mayRunWeave(context, id),
     'after-start': (id) => started.includes(id),
   };
   const hooks = HOOK_NAMES.map((name) => ({

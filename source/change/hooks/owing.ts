@@ -4,7 +4,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { defineState, listField } from '../saved-state.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
 import { commandOf, requireHost } from '../steps/step.ts';
-import { type ChangeScope, isMaintenance, type Turn } from '../steps/turn.ts';
+import { type ChangeScope, isMaintenance, isUnattended, type Turn } from '../steps/turn.ts';
 import { saveDebts, savePayments } from './debt.ts';
 import { needsLink, saveLinkNeeds } from './held-back.ts';
 import { confirmedHooks, findHook, hooksOn, hostsToDrain, hostsWithHook, occasionOf } from './state.ts';
@@ -35,7 +35,7 @@ export function announceAfterStart(turn: Turn, change: ChangeScope): Safeguard |
   if (id === undefined || !isMaintenance(turn)) return undefined;
   const note = 'Once weave, its units and its names are back, after-start runs without another question.';
   return {
-    sequel: (context) => findHook(context, id, 'after-start') && note,
+    sequel: (context) => (findHook(context, id, 'after-start') && !isUnattended(turn) ? note : undefined),
     alsoConfirmed: (context) => confirmedHooks(context, id),
     saveBefore: (context) =>
       maintenanceState.write({ confirmed: [id, confirmedHooks(context, id).afterStart ?? ''] }),

@@ -9,7 +9,15 @@ import { mergeIssues } from '../checks/merge-results.ts';
 import { type CheckIssue, warn, warnOfGap, withCommands } from '../checks/result.ts';
 import { alsoChecking, alsoSaving } from '../steps/builders.ts';
 import { hostAddresses, type Step } from '../steps/step.ts';
-import { type ChangeScope, hostsOfTurns, startOf, takesPeerOut } from '../steps/turn.ts';
+import {
+  type ChangeScope,
+  hostsOfTurns,
+  mayPatch,
+  startOf,
+  type Turn,
+  takesPeerOut,
+  turnHosts,
+} from '../steps/turn.ts';
 import { describeFlaws } from './describe.ts';
 import { canRun, captureHooks, findHook, type HookHosts, hooksOn, plannedHosts } from './state.ts';
 
@@ -67,13 +75,16 @@ function hookWarnings(
   return [...all.flatMap((id) => hooksCanRun(id, due)), ...joining.map((id) => hasHooksOfPeers(id, peers))];
 }
 
-/** Warns of hooks that were installed or mended on these hosts after the pre-check. */
-export const warnOfUnplannedHooks = (ids: readonly HostAddress[]): Check =>
+/** Warns of hooks that were installed or mended on the hosts of a turn after the pre-check. */
+export const warnOfUnplannedHooks = (turn: Turn): Check =>
   warning('hooks-planned', 'The plan has named every hook', (context) =>
     mergeIssues(
-      ids.map((id) => {
+      turnHosts(turn).map((id) => {
         const names = HOOK_NAMES.filter(
-          (name) => canRun(context, id, name) && !plannedHosts(context.saved, name).includes(id),
+          (name) =>
+            (name !== 'patch' || mayPatch(turn)) &&
+            canRun(context, id, name) &&
+            !plannedHosts(context.saved, name).includes(id),
         );
         if (names.length === 0) return null;
         return warn(
@@ -89,6 +100,7 @@ function dueHosts({ turns, hosts }: ChangeScope): HookHosts {
   return {
     ready: drained.length > 0 ? hostAddresses(hosts) : [],
     'before-stop': drained,
+    patch: hostsOfTurns(turns, mayPatch),
     'after-start': hostsOfTurns(turns, (turn) => takesPeerOut(turn) || startOf(turn)),
   };
 }

@@ -17,6 +17,7 @@ export type HookHosts = Readonly<Record<HookName, readonly HostAddress[]>>;
 const planned = defineState({
   ready: listField('hook-ready'),
   'before-stop': listField('hook-before-stop'),
+  patch: listField('hook-patch'),
   'after-start': listField('hook-after-start'),
 });
 

@@ -70,9 +70,11 @@ export function workStep({ stepId, id, mustReboot }: Work, start: Step, saved: S
   });
 }
 
-/** Returns the options by which a reboot proves a stop, since a quick person may reboot before the stop is verified. */
+/**
+ * Returns the options by which a reboot proves a stop. It doesn't count as the work, which nobody has invited yet: the
+ * stop ends by saving the boot id anew.
+ */
 export const rebootAsProof = (id: HostAddress) => ({
   saveBefore: (context: CheckContext) => captureBootId(context, id),
-  saveState: (context: CheckContext) => (isRebooted(context, id) ? {} : captureBootId(context, id)),
   excuse: (check: Check) => passesIf((context) => isRebooted(context, id), check, hasRebooted(id).title),
 });

@@ -8,7 +8,7 @@ import type { TestScope } from '../checks/evidence.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import type { StepTraffic } from './action.ts';
 import { alsoReading } from './builders.ts';
-import { commandOf, FINAL_CHECK_ID, maintenanceOf, type Step, stepHosts, trafficOf } from './step.ts';
+import { commandOf, FINAL_CHECK_ID, isHostWork, type Step, stepHosts, trafficOf } from './step.ts';
 
 // Works out what to fetch from the hosts before a step's checks run. Steps and checks declare their needs as
 // `HostRead`s. Each names a host, whose usual facts are then fetched by the probe script, and may add:
@@ -138,9 +138,9 @@ export const probeOptionsFor = (
     ({ index, isUsedEarly }) =>
       isPreCheck || index === at || (index > at && (isUsedEarly || isInBatch(index))),
   );
-  // A person may stop Docker at any moment of their work.
+  // A person or an update may stop Docker at any moment. Only the decision to reboot needs to ask it.
   const step = steps[at];
-  const isWorkedOn = step && maintenanceOf(step)?.host === host;
+  const isWorkedOn = step?.on === host && isHostWork(step) && (step.stage !== 'reboot' || isVerifying);
   if (isWorkedOn && view?.peers.some(({ id, state }) => id === host && state === 'stopped'))
     return { files: true, spare: true };
   const dialling = reads.filter(({ isUsedEarly }) => isUsedEarly || !isVerifying);

@@ -46,7 +46,8 @@ import { scriptWorks, startFailureReason, willStillStart } from '../checks/servi
 import type { SavedState } from '../saved-state.ts';
 import { hostState } from '../saved-state.ts';
 import { type CommandAction, commandAction } from './action.ts';
-import { step, waitUpTo } from './builders.ts';
+import { alsoSaving, step, waitUpTo } from './builders.ts';
+import { captureKernel, noteEndOfWork } from './host-work.ts';
 import { rebootAsProof, workStep } from './maintenance.ts';
 import { type Step, type StepFields, WORK_STEP_ID } from './step.ts';
 import type { Turn } from './turn.ts';
@@ -195,7 +196,10 @@ export const restartTurn = (
   const stop = stopStep(restart, {
     ...overrides,
     ...shared,
-    saveState: (context) => captureBootId(context, id),
+    saveState: (context) => ({
+      ...captureBootId(context, id),
+      ...(pauseForReboot && captureKernel(context, id)),
+    }),
     // A change that demands a reboot may demand another in its rollback, which the first must not prove.
     ...(pauseForReboot && !mustReboot && rebootAsProof(id)),
     preconditions: [
@@ -216,7 +220,9 @@ export const restartTurn = (
     edits,
     stop,
     work: [{ ...workStep(work, startAsSamePeerStep(restart), saved), ...shared }],
-    start,
+    start: hostState.read(saved, id).wasStopped
+      ? start
+      : alsoSaving(start, (context) => noteEndOfWork(context, id, { stop: stop.id, work: work.stepId })),
   };
 };
 

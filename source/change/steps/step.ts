@@ -36,6 +36,8 @@ export type WaitPolicy = {
    * began.
    */
   readonly failFastReason?: (context: CheckContext, since: Millis) => Message | null;
+  /** Whether the host shows that the command has run, so that a lost outcome is no cause for doubt. */
+  readonly hasBegun?: (context: CheckContext) => boolean;
   /** Set if the command only begins the work. The peers are then polled faster, since a person watches it. */
   readonly progress?: (context: CheckContext) => Progress;
 };
@@ -46,7 +48,7 @@ export type Expected = { readonly hosts: readonly HostAddress[]; readonly answer
 /** The steps that a host runs as one job. `steps` has their ids: first is the stop of weave, or its start. */
 export type Job = { readonly change: string; readonly steps: readonly string[]; readonly start: string };
 
-export type Stage = 'drain' | 'put-back' | 'restore' | 'after-start';
+export type Stage = 'drain' | 'put-back' | 'update' | 'reboot' | 'restore' | 'after-start';
 
 /** Hosts that serve nobody at the same time. */
 export type JointOutage = {
@@ -108,6 +110,8 @@ export type Step = {
      */
     readonly isTurn?: true;
   };
+  /** Set if a question that begins at this step would claim too much under the title of its group. */
+  readonly hasOwnTitle?: true;
   /** What must be read besides what its checks declare, because its action or its saved state relies on it. */
   readonly reads?: readonly HostRead[];
   /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
@@ -182,6 +186,10 @@ export const maintenanceOf = (step?: Step) =>
   step?.action.kind === 'human' && step.action.maintenance && step.on !== null
     ? { ...step.action.maintenance, host: step.on }
     : undefined;
+
+/** Whether a host is patched or rebooted in this step, by a person or by a command. */
+export const isHostWork = (step?: Step): boolean =>
+  maintenanceOf(step) !== undefined || step?.stage === 'update' || step?.stage === 'reboot';
 
 /** Whether one question can cover both steps. */
 export const shareQuestion = ({ group: a }: Step, { group: b }: Step): boolean =>

@@ -1,7 +1,7 @@
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
-import { maintenanceOf, resetHostsOf, type Step, startsWeave, stepHosts } from './step.ts';
+import { isHostWork, maintenanceOf, resetHostsOf, type Step, startsWeave, stepHosts } from './step.ts';
 
 // What a procedure declares of a host's turn. `turn/order.ts` adds the safeguards, and lists all parts in their order.
 
@@ -72,13 +72,21 @@ export const isRestart = (turn: Turn): boolean => turn.stop !== undefined && sta
 /** Whether it takes a working peer out of service, and so needs a guard and a drain. A stale peer does harm, and must not wait. */
 export const takesPeerOut = ({ stop }: Turn): boolean => stop !== undefined && !stop.isUrgent;
 
-/** Whether a person patches or reboots the host. */
-export const isMaintenance = ({ work = [] }: Turn): boolean => work.some(maintenanceOf);
+/** Whether the host is patched or rebooted. */
+export const isMaintenance = ({ work = [] }: Turn): boolean => work.some(isHostWork);
+
+/** Whether it is a maintenance in which a hook may do the work. One that is for a reboot is not. */
+export const mayPatch = ({ work = [] }: Turn): boolean =>
+  work.some((step) => step.stage === 'update' || maintenanceOf(step)?.mustReboot === false);
+
+/** Whether it is a maintenance that needs no person. */
+export const isUnattended = ({ work = [] }: Turn): boolean => work.some(({ stage }) => stage === 'reboot');
 
 /** Whether one confirmation covers all from the stop to the start, so that the host needs no console between them. */
 export function finishesAlone(turn: Turn): boolean {
   const { stop, work = [], start } = turn;
   if (!stop || !start) return isRestart(turn);
+  if (isMaintenance(turn)) return false;
   return [...work, start].every(
     ({ group, action }) => group !== undefined && group.id === stop.group?.id && action.kind === 'command',
   );

@@ -58,7 +58,7 @@ export const isHostByHost = (steps: readonly Step[]): boolean =>
  * the first step. A step that completes a start of weave keeps its own title.
  */
 export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
-  if (completesStart(steps[0])) return false;
+  if (completesStart(steps[0]) || steps[0]?.hasOwnTitle) return false;
   const group = allSteps(run).filter((step) => step.group && step.group.id === steps[0]?.group?.id);
   if (group.length <= 1) return false;
   const coversOneOfSeveralHosts = hostCount(steps) === 1 && hostCount(group) > 1;

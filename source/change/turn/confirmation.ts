@@ -1,3 +1,4 @@
+import type { HostAddress } from '../../host/inventory.ts';
 import { restoredHosts } from '../applications/steps.ts';
 import { restoresUnits } from '../applications/stopped-units.ts';
 import type { CheckContext } from '../checks/check.ts';
@@ -5,7 +6,14 @@ import { hostsWithAfterStart } from '../hooks/after-start.ts';
 import { isConfirmedHook, wasReturnConfirmed } from '../hooks/owing.ts';
 import type { Safeguard } from '../steps/safeguard.ts';
 import type { Step } from '../steps/step.ts';
-import { type ChangeScope, isMaintenance, startOf, type Turn, turnHosts } from '../steps/turn.ts';
+import {
+  type ChangeScope,
+  isMaintenance,
+  isUnattended,
+  startOf,
+  type Turn,
+  turnHosts,
+} from '../steps/turn.ts';
 
 // Which parts of a turn need no question of their own.
 
@@ -28,13 +36,17 @@ export function groupOfStart(turn: Turn, change: ChangeScope): Step['group'] {
  * of the start. Whoever has skipped one of the steps `before` it is asked.
  */
 export function coveredByStop(
-  stage: 'restore' | 'after-start',
+  stage: 'restore' | 'containers' | 'after-start',
   turn: Turn,
   before: readonly (Step | undefined)[],
 ): Safeguard | undefined {
+  const isAnnounced = (context: CheckContext, id: HostAddress): boolean => {
+    if (stage === 'after-start') return wasReturnConfirmed(context, id) && isConfirmedHook(context, id);
+    // Only a person can have stopped a container on purpose.
+    return isUnattended(turn) || (stage === 'restore' && wasReturnConfirmed(context, id));
+  };
   const confirmedEarlier = (context: CheckContext) =>
-    turnHosts(turn).every(
-      (id) => wasReturnConfirmed(context, id) && (stage === 'restore' || isConfirmedHook(context, id)),
-    ) && !before.some((earlier) => earlier && context.skipped?.includes(earlier.id));
+    turnHosts(turn).every((id) => isAnnounced(context, id)) &&
+    !before.some((earlier) => earlier && context.skipped?.includes(earlier.id));
   return isMaintenance(turn) ? { confirmedEarlier } : undefined;
 }

@@ -57,7 +57,7 @@ export function stagesOf(turn: Turn, scope: Scope) {
       planContainersStep(turn, scope),
     ]),
     restore: stage(restore, () => [{ group }, coveredByStop('restore', turn, [restore, containers])]),
-    containers: stage(containers),
+    containers: stage(containers, () => [coveredByStop('containers', turn, [restore])]),
     afterStart: stage(afterStart, () => [
       { group },
       coveredByStop('after-start', turn, [restore, containers]),

@@ -28,6 +28,10 @@ export const hostPaths = {
   unit: 'etc/systemd/system/weave.service',
   wants: wantsLink('weave.service'),
   machineId: 'etc/machine-id',
+  kernel: 'proc/sys/kernel/osrelease',
+  /** The release of a kernel that an update has installed. The next boot runs it. */
+  nextKernel: 'boot/next-release',
+  rebootRequired: 'run/reboot-required',
   bootId: 'proc/sys/kernel/random/boot_id',
   uptime: 'proc/uptime',
   stateDir: 'var/lib/weave-console',

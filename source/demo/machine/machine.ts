@@ -117,10 +117,11 @@ export class Machine {
     this.wasBare = true;
   }
 
-  /** Writes the machine id and the boot id to their files. */
+  /** Writes the machine id, the boot id and the release of the kernel to their files. */
   writeIds(): void {
     this.files.write(hostPaths.machineId, `${this.host.machineId}\n`, 0o444);
     this.files.write(hostPaths.bootId, `${this.host.bootId}\n`);
+    this.files.write(hostPaths.kernel, this.files.read(hostPaths.nextKernel) ?? '6.1.0-40-amd64\n');
   }
 
   /** Whether the unit stays active without a process, and so doesn't notice when weave ends. */

@@ -174,6 +174,10 @@ const controlWeave: StandIn = async (machine, args) => {
 
 export const systemctl: StandIn = (machine, args) => {
   if (args[0] === 'show') return show(machine, args);
+  if (args[0] === 'reboot') {
+    machine.reboot();
+    return result(0);
+  }
   if (args[0] === 'list-sockets') return result(0, '/run/docker.sock docker.socket docker.service\n');
   if (args.includes('--state=failed,activating,deactivating'))
     return printed(

@@ -22,7 +22,7 @@ const readHooks = (fields: ProbeFields): Known<HookFacts> =>
 export const hooks = defineFact({
   subject: 'hooks',
   readWhen: 'change',
-  fields: allOf('hook hook-flaw hook-folder-entry hook-drained', drop),
+  fields: allOf('hook hook-flaw hook-folder-entry hook-drained hook-patched', drop),
   example: [],
   read: readHooks,
   ifSilent: readHooks,

@@ -113,3 +113,13 @@ export const userspace = defineFact<SoftRebootMarks>({
     }),
   ifSilent: () => knownFact({}),
 });
+
+/** The release of the running kernel; null if the host doesn't tell. It is only for the record of a maintenance. */
+export const kernel = defineFact<string | null>({
+  subject: 'host',
+  readWhen: 'change',
+  fields: { kernel: drop },
+  example: [],
+  read: (fields) => knownFact(/^[\w.+~-]{1,64}$/.exec(fields.first('kernel') ?? '')?.[0] ?? null),
+  ifSilent: () => knownFact(null),
+});

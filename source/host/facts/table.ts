@@ -15,7 +15,7 @@ import { passwordCopies } from './password-copies.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
 import { placements } from './placement.ts';
 import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
-import { failureLog, scriptVersion, systemd, trial, upgrade, userspace } from './script.ts';
+import { failureLog, kernel, scriptVersion, systemd, trial, upgrade, userspace } from './script.ts';
 import { sockets } from './sockets.ts';
 
 /** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
@@ -64,6 +64,7 @@ export const factTable = {
   passwordCopies,
   sockets,
   userspace,
+  kernel,
   debt,
   hooks,
   ready,

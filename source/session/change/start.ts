@@ -50,7 +50,9 @@ const needsFastPolling = ({ run, steps, now }: ChangeState): boolean => {
   const step = steps[run.at];
   const phase = run.phases[run.at];
   if (run.ended !== null || step === undefined || phase === undefined) return false;
-  if (step.wait.progress !== undefined) return ['running', 'verifying', 'uncertain'].includes(phase.phase);
+  // An update takes minutes, and nobody watches it.
+  if (step.wait.progress !== undefined && step.stage !== 'update')
+    return ['running', 'verifying', 'uncertain'].includes(phase.phase);
   if (phase.phase !== 'verifying' || commandOf(step)?.weave === undefined) return false;
   // `heldSince` is the time since which the conditions that end the step have been true.
   const awaitsPostconditions = phase.heldSince === null;

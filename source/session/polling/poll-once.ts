@@ -1,7 +1,7 @@
-import { currentNaming } from '../../cluster/describe/naming.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { currentNaming } from '../../cluster/describe/naming.ts';
 import { hostsInDoubt } from '../../cluster/identity/sightings.ts';
 import { awaitsIdentities } from '../../cluster/members/find-hosts.ts';
 import { hostsForChange } from '../../cluster/members/queries.ts';

@@ -48,6 +48,7 @@ const searches: Record<
 > = {
   'half-lock': ['locked', 25],
   'lock-comes-back': ['locked', 57],
+  'second-patch': ['patched-once', 17],
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
   'short-list': ['peers-kept', 86],

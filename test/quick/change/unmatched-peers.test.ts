@@ -5,7 +5,6 @@ import { peerListsComplete } from '../../../source/change/checks/membership/peer
 import { noPeerIsAway } from '../../../source/change/checks/service/together.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
 import { file } from '../../support/cluster/host-facts.ts';
-import { hostState, silent } from '../../support/cluster/host-state.ts';
 import { address, all, hosts } from '../../support/cluster/mesh.ts';
 
 const planned = [address(0), address(1)];

@@ -6,6 +6,7 @@ import { REASONS } from '../../../source/host/reasons.ts';
 import { assembleScript } from '../../../source/remote/assemble-script.ts';
 import { BYTES_FOLLOW } from '../../../source/remote/command.ts';
 import { fileUnchangedCodes } from '../../../source/remote/edit-file.ts';
+import { PATCH_NAME } from '../../../source/remote/hooks.ts';
 import { EXIT_JOB_NOT_BEGUN, JOB_NAME, JOB_WORD } from '../../../source/remote/job.ts';
 import {
   EXIT_FENCED,
@@ -66,6 +67,7 @@ describe('TypeScript and the scripts agree', () => {
     ['lockLeaseLaunch', `printf "${LEASE_WORD} %s`],
     ['lockLeaseLaunch', `echo ${LEASE_WORD} no-bash`],
     ['lockFence', `"$name" != ${JOB_NAME} `],
+    ['lockFence', `"$name" != ${PATCH_NAME} `],
     ['jobLaunch', `s/^/${JOB_WORD} /`],
     ['jobLaunch', `refuse ${EXIT_JOB_NOT_BEGUN} job-unwritten`],
     ['weaveKeepAdded', `refuse ${EXIT_JOB_NOT_BEGUN} added-unwritten`],

@@ -14,5 +14,7 @@ it.each([
   ['has a terminal sequence', '\u001b[2Janna'],
   ['is too long', 'a'.repeat(61)],
 ])('an operator is refused whose name %s', (_, value) => {
-  expect(() => localIdentity({ WEAVE_CONSOLE_OPERATOR: value })).toThrow(/^WEAVE_CONSOLE_OPERATOR must be a name/);
+  expect(() => localIdentity({ WEAVE_CONSOLE_OPERATOR: value })).toThrow(
+    /^WEAVE_CONSOLE_OPERATOR must be a name/,
+  );
 });

@@ -1,6 +1,10 @@
+import { hostPaths } from '../../../source/demo/machine/files.ts';
 import { HOOK_NAMES, type HookName, hookPath } from '../../../source/host/hooks.ts';
 import { installHook } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
+
+/** The hooks that any restart runs. */
+export const RESTART_HOOKS = HOOK_NAMES.filter((name) => name !== 'patch');
 
 const FAILURE = 'exit 1';
 
@@ -21,7 +25,7 @@ const breaking = (name: HookName) => (host: Host, lasts: number) => {
 /** What people do to the hooks of one host. */
 export const hookFaults = {
   hooks: ({ machine }: Host) => {
-    for (const name of HOOK_NAMES)
+    for (const name of RESTART_HOOKS)
       installHook(machine, name, ...(name === 'before-stop' ? ['sleep 0.1'] : []));
   },
   drains: ({ machine }: Host, lasts: number) => {
@@ -29,6 +33,12 @@ export const hookFaults = {
     installHook(machine, 'after-start');
   },
   'await-service': ({ machine }: Host) => installHook(machine, 'after-start', 'await service'),
+  patches: ({ machine }: Host, lasts: number) => installHook(machine, 'patch', `sleep ${lasts / 1000}`),
+  'new-kernel': ({ machine: { files } }: Host) => {
+    files.write(hostPaths.nextKernel, '6.1.0-41-amd64\n');
+    files.write(hostPaths.rebootRequired, '');
+  },
+  'break-patch': breaking('patch'),
   'break-ready': breaking('ready'),
   'break-before-stop': breaking('before-stop'),
   'break-after-start': breaking('after-start'),

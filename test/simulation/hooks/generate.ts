@@ -1,7 +1,7 @@
 import { seededRandom } from '../../../source/demo/world/random.ts';
-import { HOOK_NAMES } from '../../../source/host/hooks.ts';
 import { EVENING } from '../plots.ts';
 import { parseSchedule, type Schedule } from '../schedule.ts';
+import { RESTART_HOOKS } from './faults.ts';
 
 const ON_ALL = ['restart-all', 'restart-together', 'set-rolling', 'password', 'upgrade'];
 const ON_ONE = ['restart', 'maintain', 'remove'];
@@ -15,7 +15,7 @@ export const generateWithHooks = (seed: number): Schedule => {
   const lines = [
     `seed ${seed} peers 3 spares 0 hasty`,
     `0s hooks ${pick('all', 'all', 'h2')}`,
-    ...pick([], [`1s break-${pick(...HOOK_NAMES)} h2 ${pick(90, 120, 200)}s`]),
+    ...pick([], [`1s break-${pick(...RESTART_HOOKS)} h2 ${pick(90, 120, 200)}s`]),
     `${EVENING}s ${pick(...ON_ALL.map((verb) => `${verb} anna`), ...ON_ONE.map((verb) => `${verb} anna h2`))}`,
     ...pick(
       [`${when} crash sender`, `${when}+${pick(11, 60)}s resume ben`],

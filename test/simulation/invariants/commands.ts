@@ -1,11 +1,13 @@
 import type { Result } from '../../../source/demo/programs/command.ts';
 import { hookPath } from '../../../source/host/hooks.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
+import { PATCH_NAME } from '../../../source/remote/hooks.ts';
 import type { Log } from '../log.ts';
 import type { Host } from '../world/host.ts';
 import type { Call } from '../world/job-script.ts';
 import { type Change, type History, lockFileOn, named } from './history.ts';
 import { isDrained } from './hooks.ts';
+import { patchJudge } from './patches.ts';
 
 /** A person's yes to one command on one host. `command`: null for the later hosts of a group. */
 export type Permit = { readonly on: string | null; readonly command: Command | null };
@@ -68,6 +70,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
   /** What puts a host back into service after a maintenance. The confirmed stop covers each once, whoever resumes. */
   const covered = new Set<string>();
 
+  const judgePatch = patchJudge(log);
   const judgeRmpeer = (what: string, peerName: string, { wish }: Change): void => {
     const meant = hosts.filter(
       ({ address, peerNames }) => address === wish.target || peerNames.has(wish.target ?? ''),
@@ -108,6 +111,9 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     )
       for (const later of ['weave-restore', 'hook-after-start'])
         covered.add(`${change.id} ${host.id} ${later}`);
+    // The question of a turn with the hook patch announces that what ran before is brought back.
+    if (permit && name === PATCH_NAME)
+      for (const later of ['weave-restore', 'weave-revive']) covered.add(`${change.id} ${host.id} ${later}`);
     if (isPutBack ? !turn.drained?.includes(host) : !permit && !isCovered)
       log.violate('confirmed', `${what} was sent without a confirmation of its own.`);
     // An objection to the stop is the very reason to take its drain back.
@@ -135,6 +141,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         const other = [...history.inFlight.values()].find(({ id }) => id !== change.id);
         if (other)
           log.violate('one-change', `${what} started while ${other.kind} ${other.id} was in flight.`);
+        judgePatch(change.id, host, name);
         if (name === 'weave-rmpeer') judgeRmpeer(what, args[5] ?? '', change);
         isFirst = !history.inFlight.has(change.id);
         // A host takes a drain back by itself, so that leaves nothing to resume.

@@ -1,5 +1,5 @@
 import { seededRandom } from '../../../source/demo/world/random.ts';
-import { HOOK_NAMES } from '../../../source/host/hooks.ts';
+import { RESTART_HOOKS } from '../hooks/faults.ts';
 import { parseSchedule, type Schedule } from '../schedule.ts';
 import { type ServiceTrait, SHORT_START } from './traits.ts';
 
@@ -55,7 +55,7 @@ export const generateServices = (seed: number): Schedule => {
     );
     if (hasHooks && random.next() < 0.4)
       return pick(
-        ...HOOK_NAMES.map((name) => `${when} break-${name} ${peer()} ${pick(15, 40, 200)}s`),
+        ...RESTART_HOOKS.map((name) => `${when} break-${name} ${peer()} ${pick(15, 40, 200)}s`),
         `1s break-after-start ${pick('h1', peer())} 300s`,
         `ran:unit-stop#${1 + random.below(2)} delete-after-start receiver`,
       );

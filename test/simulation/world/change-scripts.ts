@@ -8,7 +8,7 @@ import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
 import { restoreUnits } from './application-scripts.ts';
 import { findDockerContainer } from './docker.ts';
 import { backupsBeside, modeOf, rewrite } from './files.ts';
-import { hookScripts } from './hook-scripts.ts';
+import { hookScripts, hookState } from './hook-scripts.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
 import { upgradeScripts } from './upgrade-scripts.ts';
 
@@ -87,6 +87,12 @@ export const changeScripts: Readonly<Record<string, Script>> = {
   'write-environment': (machine, [path, id, mode, ...marks], input) => {
     const ended = swapFile(machine, [path, id, mode], input);
     return ended.code === 0 && marks.length > 0 ? unmark(machine, marks) : ended;
+  },
+  reboot: (machine) => {
+    const { world, host } = machine;
+    world.after(1_000, () => world.powerOff(host.id));
+    world.after(20_000, () => hookState(machine).mayBoot() && world.boot(host.id));
+    return result(0);
   },
   'delete-backups': deleteBackups,
   'write-unit': (machine, _, input) => swapFile(machine, [hostPaths.unit, 'unit'], input),

@@ -4,7 +4,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import { HOOK_NAMES, HOOKS_FOLDER, type HookName, hookPath } from '../../../source/host/hooks.ts';
-import { INTERRUPT_LINE, NEEDS_NO_LINK } from '../../../source/remote/hooks.ts';
+import { INTERRUPT_LINE, NEEDS_NO_LINK, PATCH_NAME } from '../../../source/remote/hooks.ts';
 import { modeOf } from './files.ts';
 import { linesOf, type Script, sha256 } from './programs.ts';
 import { activeStateOf } from './units.ts';
@@ -12,6 +12,7 @@ import { activeStateOf } from './units.ts';
 // Models the scripts in `hooks/`. Of a hook it understands the lines `sleep N`, `await`, `echo TEXT` and `exit N`.
 
 export const OWED = `${hostPaths.stateDir}/after-start-owed`;
+export const PATCHED = `${hostPaths.stateDir}/patched`;
 export const DRAINED = `${hostPaths.stateDir}/drained`;
 
 type HookCall = { readonly name: HookName; readonly weaveRuns: boolean; code?: number };
@@ -22,8 +23,12 @@ export const hookState = memoize((_: Machine) => ({
   lease: (): string | undefined => undefined,
   /** Whether the machine's application answers. */
   serves: (): boolean => true,
+  /** Whether the machine comes back from a reboot. */
+  mayBoot: (): boolean => true,
   /** Begins work under the flock of the fence. Returns false if a command has that. */
   runAlone: (work: () => Promise<unknown>): boolean => Boolean(work()),
+  /** Ends when the hook patch has. It keeps the flock of the fence until then. */
+  patching: undefined as Promise<void> | undefined,
   /** What follows on the input of the drain that runs. */
   laterInput: undefined as Promise<string> | undefined,
 }));
@@ -198,6 +203,16 @@ export const hookScripts: Readonly<Record<string, Script>> = {
     return ended;
   },
   'hook-after-start': runAfterStart,
+  [PATCH_NAME]: (machine, args) => {
+    const { files } = machine;
+    if (args[4] !== digestOf(machine, 'patch')) return result(78, reason('hook-changed patch'));
+    files.write(PATCHED, `${changeIn(args)} running\n`, 0o600);
+    hookState(machine).patching = runHook(machine, 'patch').then(({ code, stdout }) => {
+      const ending = files.has(hostPaths.rebootRequired) ? 'needs-reboot' : 'ended';
+      if (code !== 137) files.write(PATCHED, `${changeIn(args)} ${ending}\n${stdout}`, 0o600);
+    });
+    return result(0);
+  },
 };
 
 /** Returns the lines that `probe/hooks.sh` prints, without their `= `. */
@@ -205,6 +220,8 @@ export function hookFields(machine: Machine): readonly string[] {
   const { files } = machine;
   const names = HOOK_NAMES.filter((name) => files.has(hookPath(name)));
   return [
+    ...linesOf(files.read(hostPaths.kernel)).map((line) => `kernel ${line}`),
+    ...linesOf(files.read(PATCHED)).map((line) => `hook-patched ${line}`),
     ...files.list(HOOKS_FOLDER).map((file) => `hook-folder-entry ${file}`),
     ...names.map((name) => `hook ${name} ${digestOf(machine, name)}`),
     ...names

@@ -7,6 +7,7 @@ import { runningWeaver, type Weaver } from '../../../source/demo/world/host.ts';
 import { buildWeaveReport } from '../../../source/demo/world/report.ts';
 import type { Slowness } from '../../../source/host/slowness.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
+import { PATCH_NAME } from '../../../source/remote/hooks.ts';
 import { JOB_NAME } from '../../../source/remote/job.ts';
 import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
 import { STAMPS_WORD } from '../../../source/remote/stamps.ts';
@@ -78,6 +79,7 @@ export class Host {
     this.address = machine.host.address;
     this.aliases = aliases;
     hookState(machine).lease = () => this.lock.lease?.token;
+    hookState(machine).mayBoot = () => !this.isDead && !machine.host.up;
     hookState(machine).runAlone = (work) => {
       if (this.lock.running !== null) return false;
       this.lock.running = 'hook-after-start';
@@ -259,7 +261,11 @@ export class Host {
     if (isDrain) hookState(machine).laterInput = feed;
     const call = { name, args, input: feed && !isDrain ? input + (await feed) : input };
     const ended = await this.perform(command, call, watcher);
-    if (claim !== null) lock.running = null;
+    const release = () => {
+      if (claim !== null && lock.running === name) lock.running = null;
+    };
+    if (name === PATCH_NAME && ended.code === 0) void hookState(machine).patching?.then(release);
+    else release();
     return ended;
   }
 

@@ -80,7 +80,7 @@ it('goes through an unannounced reboot, an announced one and other work, without
     await expect(text).toMatchFileSnapshot(`../../golden/screens/patch-day-${name}.txt`);
 });
 
-it('notices a reboot that begins before the stop is verified', async () => {
+it('takes a reboot before the stop is verified for a power cut, and still invites the work', async () => {
   const { change, fault } = await patchDay();
   const unsubscribe = change.subscribe(() => {
     const { phases, at } = change.snapshot().run;
@@ -89,7 +89,10 @@ it('notices a reboot that begins before the stop is verified', async () => {
     void fault('reboot h1');
   });
   await confirm(change, `stop:${h1}`);
-  await asked(change, `containers:${h1}`);
+  await eventually(() => {
+    const { run, steps } = change.snapshot();
+    expect([steps[run.at]?.id, run.phases[run.at]?.phase]).toEqual([`work:${h1}`, 'blocked']);
+  });
 });
 
 it('warns of a host that stays away, and takes no word for its work meanwhile', async () => {

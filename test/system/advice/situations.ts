@@ -34,6 +34,7 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
   'old-weave': [],
   containers: [],
   applications: [],
+  'patch-day': [],
   'cut-off': ['forward-blocked: restart h2', 'traffic-large-packets: let large packets pass'],
   'slow-links': [],
   big: [],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { HOOK_NAMES } from '../../../source/host/hooks.ts';
+import { RESTART_HOOKS } from '../../simulation/hooks/faults.ts';
 import { installHook } from '../../simulation/world/hook-scripts.ts';
 import { boxText, followScreens } from '../../support/change/follow-screens.ts';
 import { openMemorySite } from '../../support/change/memory-site.ts';
@@ -23,7 +23,7 @@ const addressOf = (n: number) => `10.128.200.10${n}`;
 async function openChange(hostnames: readonly string[], command: string) {
   const names = Object.fromEntries(hostnames.map((hostname, at) => [`h${at + 1}`, { hostname }]));
   const site = await openMemorySite({ scenario: 'applications', spares: 0, addressOf, names });
-  for (const { machine } of site.hosts) for (const name of HOOK_NAMES) installHook(machine, name);
+  for (const { machine } of site.hosts) for (const name of RESTART_HOOKS) installHook(machine, name);
   const anna = site.connect('anna', { interval: 2_000, hasLabels: true });
   await site.complete(anna.service.prepare(null));
   const request = changeByCommand(anna, command.replace('HOST', addressOf(2)));

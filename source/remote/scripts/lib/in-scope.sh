@@ -15,4 +15,4 @@ for word do
   words="$words \"\$job_word_$count\""
 done
 exec 3<&0
-echo "exec$words <&3 3<&-" | systemd-run --quiet --scope --description='weave-console restarts weave' sh
+echo "exec$words <&3 3<&-" | systemd-run --quiet --scope --description='weave-console finishes a step' sh

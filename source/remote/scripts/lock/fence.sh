@@ -49,7 +49,7 @@ trap '' PIPE
   while sleep 10 2>/dev/null & wait $! && kill -0 $$ 2>/dev/null && printf '\0' >&2; do :; done
 ) </dev/null >/dev/null 8>&- &
 ticker=$!
-if [ "$name" != restart-job ]; then
+if [ "$name" != restart-job ] && [ "$name" != hook-patch ]; then
   # The command doesn't inherit the flock: a daemon that it leaves behind doesn't count as the command.
   sh -c "$script" "$name" "$@" 8>&-
 else

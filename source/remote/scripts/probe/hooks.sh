@@ -40,10 +40,11 @@ emit_hooks() {
     return
   fi
   emit_drain
+  [ ! -f "$state_dir/patched" ] || emit hook-patched "$(head -c 16384 -- "$state_dir/patched")"
   [ -e "$folder" ] || return 0
   names=$(ls -A -- "$folder/") || { emit_unknown hook unreadable "$folder"; return; }
   [ -z "$names" ] || emit hook-folder-entry "$(printf '%s\n' "$names" | head -n 100)"
-  for name in ready before-stop after-start; do
+  for name in ready before-stop patch after-start; do
     [ -e "$folder/$name" ] || [ -L "$folder/$name" ] || continue
     emit hook "$name $(hook_digest $name)"
     hook_flaws $name | while IFS= read -r flaw; do emit hook-flaw "$name $flaw"; done

@@ -117,6 +117,7 @@ emit_for_change() {
   emit_fence_state
   if wants job; then emit_job; fi
   emit_hooks
+  if read_first_line "$root/proc/sys/kernel/osrelease"; then emit kernel "$line"; fi
   if wants ready; then emit_ready; fi
   emit_unit_files
   emit_backups

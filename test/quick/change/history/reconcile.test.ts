@@ -1,6 +1,6 @@
-import { recordFacts } from '../../../../source/change/describe/record.ts';
 import { expect, it } from 'vitest';
 import { formatLine } from '../../../../source/base/text/render.ts';
+import { recordFacts } from '../../../../source/change/describe/record.ts';
 import { type ChangeEvidence, reconcileRecord } from '../../../../source/change/history/reconcile.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import { type LockNote, noteOfRecord } from '../../../../source/lock/note.ts';
@@ -91,7 +91,13 @@ function ticket(evidence: ChangeEvidence): readonly string[] {
     .map((row) => row.join(': '));
 }
 
-const summary = { people: ['ben@desk'], accepted: ['Overridden: "X"'], outages: ['h2 416 s'], downtimes: [] };
+const summary = {
+  people: ['ben@desk'],
+  accepted: ['Overridden: "X"'],
+  work: [],
+  outages: ['h2 416 s'],
+  downtimes: [],
+};
 const handover = { ...summary, done: [], skipped: [], mayHaveRun: [], notDone: [] };
 const step = { index: 1, of: 2, id: 'stop', place: { index: 1, of: 2 }, sent: 'this', handover } as const;
 
@@ -109,7 +115,10 @@ it.each<readonly [string, ChangeEvidence, readonly string[]]>([
   [
     'the note of its end has no summary',
     after(finished),
-    ['Warnings: none on record here', 'Last steps: in the log of ben@desk, which may have further warnings and outages'],
+    [
+      'Warnings: none on record here',
+      'Last steps: in the log of ben@desk, which may have further warnings and outages',
+    ],
   ],
   [
     'ben is at work on it',

@@ -10,7 +10,6 @@ import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import { host, stepOf } from '../../../support/cluster/world.ts';
 import { ids } from '../../../support/demo/build.ts';
 import { clusterOf, type WatchedBench } from '../../../support/demo/watched-bench.ts';
-import { textOf } from '../../../support/plans/messages.ts';
 import { issues, missing } from '../../../support/plans/steps.ts';
 
 const [from, to] = [host('h5'), '10.77.0.25'];
