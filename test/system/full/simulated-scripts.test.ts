@@ -20,7 +20,9 @@ import { deleteBackups, writeEnvironmentFile, writeUnit } from '../../../source/
 import {
   afterStartCommand,
   drainCommand,
+  patchCommand,
   putBackCommand,
+  rebootCommand,
   withHooksAround,
 } from '../../../source/remote/hooks.ts';
 import { JOB_NAME, jobCommand } from '../../../source/remote/job.ts';
@@ -44,7 +46,7 @@ import * as weave from '../../../source/remote/weave.ts';
 import { createFleet } from '../../../source/ssh/fleet.ts';
 import { changeScripts } from '../../simulation/world/change-scripts.ts';
 import { isModelled } from '../../simulation/world/example-answers.ts';
-import { installHook } from '../../simulation/world/hook-scripts.ts';
+import { installHook, PATCHED } from '../../simulation/world/hook-scripts.ts';
 import { Host } from '../../simulation/world/host.ts';
 import { sha256 } from '../../simulation/world/programs.ts';
 import { inventoryAt } from '../../support/change/change-console.ts';
@@ -164,6 +166,7 @@ const changeTour = async (by: 'script' | 'model') => {
   };
   const step = async (command: Command) => {
     const { code } = await run(command);
+    await expect.poll(() => files.read(PATCHED) ?? '', { timeout: 10_000 }).not.toContain('running');
     const read = await Promise.all(
       [undefined, questions].map((asks) => run(readHostCommand(peer, 'two', asks))),
     );
@@ -244,10 +247,10 @@ const changeTour = async (by: 'script' | 'model') => {
   await step(reviveContainers(peer, [{ verb: 'start', name: host.containers.at(-1)?.name ?? '' }]));
 
   files.folder(HOOKS_FOLDER);
-  for (const name of ['before-stop', 'after-start']) installHook(machine, name);
+  for (const name of ['before-stop', 'patch', 'after-start']) installHook(machine, name);
   await lease('anna');
   const { stdout } = await run(readHostCommand(peer, 'two', questions));
-  const [beforeStop, afterStart] = readHookFacts(new ProbeFields(stdout.split('\n'))).hooks.map(
+  const [beforeStop, patch = '', afterStart] = readHookFacts(new ProbeFields(stdout.split('\n'))).hooks.map(
     ({ digest }) => digest,
   );
   // By now the host has no link.
@@ -264,9 +267,14 @@ const changeTour = async (by: 'script' | 'model') => {
     drainCommand(rooted, occasion, { beforeStop, afterStart, needsLink }),
     withHooksAround(rooted, occasion, { beforeStop, afterStart, needsLink }, 'stays', unit.unitEnable(peer)),
     afterStartCommand(rooted, occasion, { awaitsUnits: false, needsLink }),
+    patchCommand(rooted, occasion, 'changed'),
+    patchCommand(rooted, occasion, patch),
   ])
     await step(command);
-  return seen;
+
+  const { code } = await run(rebootCommand());
+  await expect.poll(() => host.up, { timeout: 10_000 }).toBe(false);
+  return [...seen, { name: rebootCommand().name, code }];
 };
 
 const lockTour = async (by: 'script' | 'model') => {
