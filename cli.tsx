@@ -3,10 +3,10 @@
 const hasHome = async () =>
   process.env.HOME !== undefined || import('node:os').then((os) => os.homedir()).catch(() => false);
 
-const [major = 0] = process.versions.node.split('.').map(Number);
-if (major < 22) {
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+if (major < 22 || (major === 22 && minor < 12)) {
   process.stderr.write(
-    `weave-console needs Node.js 22 or later; this is ${process.version} (${process.execPath}).\n`,
+    `weave-console needs Node.js 22.12 or later; this is ${process.version} (${process.execPath}).\n`,
   );
   process.exitCode = 2;
 } else if (!(await hasHome())) {

@@ -8,7 +8,7 @@ import { expectedUnits } from './applications/baseline.ts';
 import { noteLastAnswers } from './applications/downtimes.ts';
 import { adoptHostLists } from './applications/host-lists.ts';
 import { readsOn } from './checks/check.ts';
-import { hostsFullyRead } from './checks/hosts.ts';
+import { hostsFullyRead, lockCanBeHeld } from './checks/hosts.ts';
 import { withAbsentPeersSaved } from './engine/absence.ts';
 import { withPatchHook } from './hooks/patch.ts';
 import type { StoredParams } from './params.ts';
@@ -26,7 +26,7 @@ import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.t
 import { withObserverCheck } from './steps/observers.ts';
 import { probeOptionsFor, withWholeFinalReadings } from './steps/reads.ts';
 import { startsAfterChange } from './steps/start-after-change.ts';
-import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
+import { commandOf, hostAddresses, requireHost, type Step, stepHosts } from './steps/step.ts';
 import {
   type ChangeScope,
   type ChecklistItem,
@@ -75,10 +75,11 @@ const withExtendedPreCheck = (
   if (!given) return [];
   const first = withAbsentPeersSaved(given);
   const cutOff = hostsOfTurns(turns, ({ stop }) => stop);
+  const changing = [...new Set(rest.filter(commandOf).flatMap(stepHosts))];
   // The saved state and the later steps rely on a reading of every host.
   const preCheck = {
     ...first,
-    preconditions: [...first.preconditions, hostsFullyRead(hostAddresses(hosts))],
+    preconditions: [...first.preconditions, lockCanBeHeld(changing), hostsFullyRead(hostAddresses(hosts))],
     // The plan says who is connected to the hosts that it cuts off.
     reads: [...readsOn(hostAddresses(hosts)), ...readsOn(cutOff, 'sockets'), ...(first.reads ?? [])],
   };

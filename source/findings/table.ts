@@ -151,6 +151,7 @@ export const findingTable = {
   'docker-lost': { suppressedBy: ['change'] },
   // Docker's network `weave`, or the container with weave's data, was deleted. Remedy: Run the command in the finding.
   'docker-network-missing': { suppressedBy: ['change'] },
+  'docker-network-outdated': { suppressedBy: ['change'] },
   'weavedb-missing': { suppressedBy: ['change'] },
   // A host exposes only a part of its containers' subnet, which cuts the containers in that part off. Remedy: Run `weave hide` as in the finding.
   'expose-narrow': { isAboutTraffic: true, suppressedBy: ['change'] },

@@ -1,7 +1,7 @@
 import { memoize } from '../base/memoize.ts';
 import { Secret } from '../base/text/secret.ts';
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../weave/settings.ts';
-import { knownFact } from './facts/known.ts';
+import { knownFact, unknownFact } from './facts/known.ts';
 import { parseEnvironmentPaths } from './files/environment-paths.ts';
 import { effectiveDirectives, parseDirectives } from './files/unit-directives.ts';
 import type { FileState, HostFacts, Setup, UnitFacts } from './host-facts.ts';
@@ -161,7 +161,13 @@ export const withWeaveScript = (
   isScriptPath: (path: string) => boolean,
 ): HostFacts => {
   const { setup, start } = facts;
-  const next = { ...facts, scriptVersion: knownFact(version), start: { ...start, missingScript: null } };
+  const hasFailed = facts.trial.known && facts.trial.value.kind !== 'passed';
+  const next = {
+    ...facts,
+    scriptVersion: knownFact(version),
+    start: { ...start, missingScript: null },
+    trial: hasFailed ? unknownFact('the change replaces the script first', 'unsupported') : facts.trial,
+  };
   if (!setup) return next;
   // `has` says for each path whether it exists. `root` is the folder of a simulated host, and empty for a real one.
   const has = new Map(

@@ -11,6 +11,8 @@ const PARTS: ReadonlyMap<string, readonly string[]> = new Map([
   ['architecture', ['architecture']],
   // The stamp is the dates of apt's lists, its settings and the installed packages.
   ['docker-update', ['docker-update']],
+  // The stamp is the run of Docker's daemon, and that of weave. Only a right answer gets one.
+  ['plugin-subnet', ['plugin-subnet']],
   // The stamp is the ids of the containers.
   ['name-servers', ['name-servers']],
 ]);

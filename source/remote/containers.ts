@@ -25,6 +25,7 @@ export const CONTAINER_QUERIES = {
   FAILURE_FORMAT: '{{printf "%.12s" .Id}} {{or .HostConfig.RestartPolicy.Name "no"}} {{json .State.Error}}',
   ENDPOINTS_FORMAT:
     '{{range $id, $one := .Containers}}{{println $id $one.EndpointID $one.IPv4Address}}{{end}}',
+  SUBNET_FORMAT: '{{.Driver}} {{range .IPAM.Config}}{{.Subnet}} {{end}}',
   POLICY_FORMAT:
     '{{.Id}} {{.HostConfig.RestartPolicy.Name}}{{range .Mounts}}{{if eq .Destination "/w"}} w={{index . "Type"}}{{end}}{{end}}',
   HOST_NAME_FORMAT: '{{.Id}} {{.Config.Hostname}}.{{.Config.Domainname}}',

@@ -24,6 +24,7 @@ import { APPLICATION_QUERIES } from './applications.ts';
 import { type Command, reads } from './command.ts';
 import { CONTAINER_QUERIES } from './containers.ts';
 import { formatOccasion, type Occasion, READY_TIME } from './hooks.ts';
+import { leasePaths } from './lock/files.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { needsOfNewUnit } from './unit.ts';
@@ -215,7 +216,9 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
       salt,
       ...(options ? optionArguments(peer, salt, options, addresses) : []),
     ],
-    ...(borrows && { variables: { borrows: 'yes' } }),
+    ...(options && {
+      variables: { lease_dir: leasePaths(peer.runtimeDir).folder, ...(borrows && { borrows: 'yes' }) },
+    }),
     effect: 'reads',
     measuresHost: true,
     timeout: options ? 60_000 + addressBatches * 10_000 + (options.ready ? READY_TIME : 0) : 30_000,

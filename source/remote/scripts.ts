@@ -43,6 +43,7 @@ import libLockIsLease from './scripts/lib/lock-is-lease.sh' with { type: 'text' 
 import libLockRecord from './scripts/lib/lock-record.sh' with { type: 'text' };
 import libLockRetry from './scripts/lib/lock-retry.sh' with { type: 'text' };
 import libLockSwap from './scripts/lib/lock-swap.sh' with { type: 'text' };
+import libLockUsable from './scripts/lib/lock-usable.sh' with { type: 'text' };
 import libModules from './scripts/lib/modules.sh' with { type: 'text' };
 import libPath from './scripts/lib/path.sh' with { type: 'text' };
 import libProgramFailed from './scripts/lib/program-failed.sh' with { type: 'text' };
@@ -94,6 +95,7 @@ import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeIpsecAwk from './scripts/probe/ipsec.awk' with { type: 'text' };
 import probeIpsecSh from './scripts/probe/ipsec.sh' with { type: 'text' };
 import probeKernel from './scripts/probe/kernel.sh' with { type: 'text' };
+import probeLockFolders from './scripts/probe/lock-folders.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeOriginsAwk from './scripts/probe/origins.awk' with { type: 'text' };
 import probePlacement from './scripts/probe/placement.sh' with { type: 'text' };
@@ -154,6 +156,8 @@ const includes = {
   'hooks/patch.sh': hooksPatch,
   'job/run.sh': jobRun,
   'lib/keep.sh': libKeep,
+  'lib/lock-usable.sh': libLockUsable,
+  'probe/lock-folders.sh': probeLockFolders,
   'lib/start-units.sh': libStartUnits,
   'lib/docker-error.sh': libDockerError,
   'lib/download.sh': libDownload,

@@ -42,7 +42,7 @@ describe('the program as it ships', () => {
     return expect(run).rejects.toMatchObject({
       code: 2,
       stdout: '',
-      stderr: `weave-console needs Node.js 22 or later; this is ${version} (${path}).\n`,
+      stderr: `weave-console needs Node.js 22.12 or later; this is ${version} (${path}).\n`,
     });
   });
 

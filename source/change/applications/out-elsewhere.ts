@@ -1,3 +1,4 @@
+import type { Millis } from '../../base/time.ts';
 import { isBatchJob } from '../../host/applications/dependents.ts';
 import type { RelatedUnit } from '../../host/applications/units.ts';
 import { knownValue } from '../../host/facts/known.ts';
@@ -94,17 +95,26 @@ function wasJob(down: SeenContainer, other: AtStake): boolean {
   return other.role === 'job' ? ORDERLY_EXITS.includes(exit.code) : exit.code === 0;
 }
 
+/** A deployment may start the new container this long before it stops the old one. */
+const HANDOVER_TIME: Millis = 600_000;
+
 /** A stopped container counts if it shares its service or its image with one at stake, until another has taken its place. */
 function isMissed(down: SeenContainer, workload: Workload, atStake: readonly AtStake[]): boolean {
-  const later = runningContainers(workload).filter(({ startedAt }) => startedAt > down.startedAt);
-  // A sibling of the same version may have run beside it all along.
+  const overlap = ORDERLY_EXITS.includes(down.exit.code) ? HANDOVER_TIME : 0;
+  // One that has run beside it is a sibling, whatever its name.
+  const later = runningContainers(workload).filter(
+    ({ startedAt }) => startedAt > down.startedAt && startedAt >= down.exit.at - overlap,
+  );
   const isSuccessor = (one: SeenContainer) =>
     isSameService(down, one) &&
     (one.image !== down.image || one.aliases.some((alias) => down.aliases.includes(alias)));
   const isTwin = (other: AtStake) =>
     isSameService(down, other) ||
     (sharesImage(down, other) && !later.some((one) => isSameService(one, other)));
-  return !later.some(isSuccessor) && atStake.some((other) => !wasJob(down, other) && isTwin(other));
+  const isReplaced = later.some(isSuccessor);
+  return atStake.some(
+    (other) => !wasJob(down, other) && (other.name === down.name || (!isReplaced && isTwin(other))),
+  );
 }
 
 /** A unit whose `docker run` still pulls its image is active, but lacks the container that its replica keeps. */

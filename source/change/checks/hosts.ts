@@ -1,10 +1,13 @@
+import { endSentence } from '../../base/text/formatting.ts';
 import { hostRef, hostsIn, type Message, msg } from '../../base/text/message.ts';
 import type { Gap } from '../../cluster/gaps.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
 import { isReadAsRoot } from '../../host/facts/account.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { gapsInFacts } from '../../host/gaps.ts';
 import { type HostFacts, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { describeReason } from '../../host/reasons.ts';
 import { explainShellError, LIMITED_SUDO } from '../../remote/shell-errors.ts';
 import { type Check, type CheckContext, check, checkOn, onlyInPlan } from './check.ts';
 import {
@@ -116,6 +119,20 @@ export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
       if (missing.length === 0) return null;
       return msg`${hostRef(id)} has no ${missing.join(' and no ')}. Install it first.`;
     }),
+  );
+
+/** Checks that the lock can be held on each of these hosts that answers. A majority would hold it without them. */
+export const lockCanBeHeld = (hosts: readonly HostAddress[]): Check =>
+  onlyInPlan(
+    check('lock-folders', 'The lock can be held on each host that changes', (context) =>
+      mergeIssues(
+        hosts.map((id) => {
+          const word = knownValue(lookUpHost(context, id).facts?.lockRefusal);
+          const why = word && describeReason('lock', word);
+          return why ? msg`The lock can't be held on ${hostRef(id)}: ${endSentence(why)}` : null;
+        }),
+      ),
+    ),
   );
 
 /** Returns the checks that every host can be reached, can run commands as root, and has flock and awk. */

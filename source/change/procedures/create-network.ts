@@ -35,6 +35,7 @@ import { fastdpWorks, narrowNetwork, trustedSubnets } from '../checks/network/fa
 import type { PeerEntries } from '../checks/network/network.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import { warn } from '../checks/result.ts';
+import { noOldNetwork } from '../checks/service/start.ts';
 import { defineState, numberField, type SavedState, textField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import type { NetworkChoice } from './params/create.ts';
@@ -215,10 +216,12 @@ function adaptChecks(
   choice: NetworkChoice,
 ): readonly Check[] {
   const { range, password } = choice;
-  // The chosen range is in no file yet, so the check for overlapping routes must be told of it.
-  const checks = usual.map((original) =>
-    range && original.id === 'range-free' ? { ...original, run: rangeIsFree(ids, range).run } : original,
-  );
+  // The chosen range is in no file yet, so the checks that depend on it must be told of it.
+  const told = range ? [rangeIsFree(ids, range), noOldNetwork(range)(ids)] : [];
+  const checks = usual.map((original) => {
+    const run = told.find(({ id }) => id === original.id)?.run;
+    return run ? { ...original, run } : original;
+  });
   const isAskedFor = password !== undefined && !choice.isPasswordDefault;
   if (range || isAskedFor) checks.push(withReads(ids, noConflict(ids, choice)));
   if (isAskedFor) {

@@ -4,13 +4,16 @@ import { formatLine, renderLines } from '../../base/text/render.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
 import { hasAddressConflict } from '../../cluster/ipam/quorum.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
+import { cutOffContainersTitle } from '../../cluster/traffic/failures.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { relinkCommands } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../applications/additions/describe.ts';
 import { describeMissingApplications, describeUncompared } from '../applications/problems.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isSeen } from '../checks/host-lookup.ts';
 import { gapsOfHosts } from '../checks/hosts.ts';
+import { attachedContainers } from '../checks/network/containers.ts';
 import {
   describeTrafficFaults,
   describeUnproved,
@@ -69,6 +72,16 @@ function describeMissingProof(
   return reasons;
 }
 
+/** Names the containers that a new host has brought along, and that are not on its new bridge. No baseline has them. */
+function describeLeftOff(context: CheckContext, id: HostAddress): readonly Message[] {
+  const broken = attachedContainers(context, id).filter(({ brokenLink }) => brokenLink);
+  if (broken.length === 0) return [];
+  const names = broken.map(({ name }) => name);
+  return [
+    msg`${cutOffContainersTitle(names, id)}. To mend that, run there:${commandLines(broken.flatMap(relinkCommands))}`,
+  ];
+}
+
 /** Returns, as saved state, the texts about what is still wrong or untested at the end of a change. */
 function captureRemainingProblems(
   context: CheckContext,
@@ -76,7 +89,10 @@ function captureRemainingProblems(
   resetHosts: readonly HostAddress[],
 ): SavedState {
   const { after } = scope;
-  const lostOn = (id: HostAddress) => describeMissingApplications(context, id, resetHosts);
+  const lostOn = (id: HostAddress) => {
+    const missing = describeMissingApplications(context, id, resetHosts);
+    return missing.length === 0 && scope.joining.includes(id) ? describeLeftOff(context, id) : missing;
+  };
   const toLines = (texts: readonly Message[]) =>
     texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
 

@@ -110,6 +110,10 @@ export const dockerNetwork: StandIn = ({ host }, args) => {
   const linked = host.containers.filter(({ method, link }) => method === 'plugin' && link !== null);
   // `weave reset` removes weave's volume and the network, but the network stays while containers use it.
   if (args[0] === 'ls') return result(0, host.volume === null && linked.length === 0 ? '' : 'weave\n');
+  if (optionValue(args, '-f') === CONTAINER_QUERIES.SUBNET_FORMAT)
+    return host.weaver
+      ? result(0, `weavemesh ${host.weaver.options.range} \n`)
+      : failure(1, 'Error: No such network');
   if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
   const endpoints = linked.map(
     (container) => `${container.id} ${endpointId(container)} ${container.addresses[0]}`,

@@ -1,8 +1,9 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
-import { isIpv4Range } from '../../host/address.ts';
+import { isIpv4Range, isSameRange } from '../../host/address.ts';
 import { type HostContainers, keepDataCommand } from '../../host/containers.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   excerpt,
@@ -29,6 +30,9 @@ const reportLostSocket = ({ id, containers }: Host) => {
   });
 };
 
+const createNetworkCommand = (subnet: string): string =>
+  `docker network create --driver weavemesh --ipam-driver weavemesh --subnet ${subnet} --opt works.weave.multicast=true weave`;
+
 /**
  * Reports a host without Docker's network `weave`.
  * That is only a note where no container of the cluster uses weave's Docker plugin, which provides that network.
@@ -45,9 +49,23 @@ const reportLostNetwork = (context: FindingContext, { id, containers }: Host, al
       'No container can start there with --net weave. docker system prune deletes that network while no container uses it.',
     ...repairOn([id], {
       advice: 'To create it again, run there:',
-      commands: [
-        `docker network create --driver weavemesh --ipam-driver weavemesh --subnet ${subnet} --opt works.weave.multicast=true weave`,
-      ],
+      commands: [createNetworkCommand(subnet)],
+    }),
+  });
+};
+
+/** Reports a network `weave` that has outlived a reset, and has another subnet than weave hands out now. */
+const reportOldNetwork = (context: FindingContext, { id }: Host) => {
+  const member = findMember(context, id);
+  const [old, subnet] = [knownValue(member?.facts?.pluginSubnet), member?.report?.ipam?.defaultSubnet ?? ''];
+  if (!old || !isIpv4Range(subnet) || isSameRange(old, subnet)) return [];
+  return findingAbout([id], {
+    id: 'docker-network-outdated',
+    title: msg`Docker's network "weave" on ${hostRef(id)} has an old subnet`,
+    because: `It has ${old}, and weave hands out ${subnet}. No container can start there with --net weave.`,
+    ...repairOn([id], {
+      advice: 'Remove the containers that use it. Then run there:',
+      commands: ['docker network rm weave', createNetworkCommand(subnet)],
     }),
   });
 };
@@ -94,6 +112,7 @@ export const reportDockerFaults = (context: FindingContext) => {
     ...reportLostData(host),
     ...reportLostSocket(host),
     ...reportLostNetwork(context, host, hosts),
+    ...reportOldNetwork(context, host),
     ...reportFailedStarts(host),
   ]);
 };

@@ -1,7 +1,8 @@
 import { clean } from '../../base/text/clean.ts';
 import { tryParseJson } from '../../base/text/json.ts';
+import { isIpv4Range } from '../address.ts';
 import { type ProbeFields, parseYesNo } from '../probe-fields.ts';
-import { allOf, keep } from './disguise.ts';
+import { allOf, drop, keep } from './disguise.ts';
 import { defineFact, readFact } from './fact.ts';
 import { type Known, knownFact, knownIfParsed, unknownFact } from './known.ts';
 
@@ -86,5 +87,16 @@ export const leftovers = defineFact({
       hasContainer === null || volume === null ? null : { container: hasContainer, volume },
     );
   },
+  restsOn: container,
+});
+
+/** The subnet of Docker's network `weave`; null if the host has none of weave's plugin. */
+export const pluginSubnet = defineFact<string | null>({
+  subject: 'docker',
+  readWhen: 'always',
+  fields: { 'plugin-subnet': drop },
+  example: [],
+  read: (fields) => knownFact(fields.all('plugin-subnet').find(isIpv4Range) ?? null),
+  ifSilent: () => knownFact(null),
   restsOn: container,
 });

@@ -42,18 +42,27 @@ export const launchImages = defineFact<LaunchImages>({
   restsOn: images,
 });
 
-/** A command without which weave doesn't start, and which needs a registry or another server. */
+/** A command of weave's start that needs a registry or another server. */
 export type Fetch = FileLocation & {
   /** Its name without arguments, such as `docker pull`. A plain `docker run` has no image that the host is known to have. */
   readonly command: string;
   /** `boot` if it is in another unit, which stays active until the host is rebooted. */
   readonly runsAt: 'start' | 'boot';
+  /** Set if it may not run, or its failure may not end the start. */
+  readonly isSuspected?: true;
 };
 
 function parseFetch(line: string): Fetch | readonly [] {
-  const [, runsAt, row, path, command] = /^(start|boot) (\d{1,9}) (\S+) ([a-z -]{1,40})$/.exec(line) ?? [];
+  const [, runsAt, doubt, row, path, command] =
+    /^(start|boot)(\??) (\d{1,9}) (\S+) ([a-z -]{1,40})$/.exec(line) ?? [];
   if (!path || !command) return [];
-  return { runsAt: runsAt === 'boot' ? 'boot' : 'start', line: Number(row), path: clean(path, 300), command };
+  return {
+    runsAt: runsAt === 'boot' ? 'boot' : 'start',
+    line: Number(row),
+    path: clean(path, 300),
+    command,
+    ...(doubt && { isSuspected: true }),
+  };
 }
 
 export const fetches = defineFact<readonly Fetch[]>({

@@ -111,3 +111,13 @@ export const restarting = defineFact<boolean>({
   read: (fields) => knownIfParsed(parseYesNo(fields.first('restarting'))),
   ifSilent: () => knownFact(false),
 });
+
+/** Why the lock can't use its folders on a host, as a word of `REASONS.lock`; null if it can. */
+export const lockRefusal = defineFact<string | null>({
+  subject: 'job',
+  readWhen: 'change',
+  fields: { 'lock-refusal': keep },
+  example: [],
+  read: (fields) => knownFact(fields.first('lock-refusal') ?? null),
+  ifSilent: () => knownFact(null),
+});

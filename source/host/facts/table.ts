@@ -3,7 +3,7 @@ import { applications } from './applications.ts';
 import { clock } from './clock.ts';
 import { containerDetails, containerNames, containers } from './containers.ts';
 import { disk, protectedFiles, shortages } from './disk.ts';
-import { container, docker, leftovers } from './docker.ts';
+import { container, docker, leftovers, pluginSubnet } from './docker.ts';
 import { dockerState } from './docker-state.ts';
 import { type Fact, readFact } from './fact.ts';
 import { debt, hooks, ready } from './hooks.ts';
@@ -14,7 +14,7 @@ import { addresses, inUse, ipv6OnlyPorts, linkMtus, routes, sshPath } from './ne
 import { passwordCopies } from './password-copies.ts';
 import { bridge, conntrack, firewall, iptables, leftBridge, openvswitch } from './path.ts';
 import { placements } from './placement.ts';
-import { changes, job, keptAdditions, reclaimed, restarting, running } from './records.ts';
+import { changes, job, keptAdditions, lockRefusal, reclaimed, restarting, running } from './records.ts';
 import { failureLog, kernel, scriptVersion, systemd, trial, upgrade, userspace } from './script.ts';
 import { sockets } from './sockets.ts';
 
@@ -24,6 +24,8 @@ export const factTable = {
   dockerState,
   docker,
   leftovers,
+  pluginSubnet,
+  lockRefusal,
   containers,
   routes,
   addresses,

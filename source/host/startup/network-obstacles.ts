@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
 import { listNames } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
-import { rangesOverlap } from '../address.ts';
+import { isIpv4Range, isSameRange, rangesOverlap } from '../address.ts';
+import { knownValue } from '../facts/known.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
 import { launchOption } from './startup.ts';
@@ -22,13 +23,27 @@ export const routeObstacle = memoize((facts: HostFacts, running: string | null):
   if (overlapping.length === 0) return null;
   const overlap = (on: Message) =>
     msg`The route to ${listNames(overlapping)} on ${on} overlaps weave's range ${range}.`;
-  const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
+  const isChoiceOpen = running === null && option === null;
+  const remedy = `Delete the route, or give ${isChoiceOpen ? 'create another --range' : 'all peers another --ipalloc-range'}.`;
   const mayHaveExplicitRange =
     option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable';
   if (mayHaveExplicitRange)
     return possibleObstacle((on) => msg`${overlap(on)} Traffic may go the wrong way.`, remedy);
   return fatalObstacle((on) => msg`${overlap(on)} Weave can't start there.`, remedy);
 });
+
+/** Returns an obstacle if Docker has kept the network of an earlier weave, and the next one has another subnet. */
+export function oldNetworkObstacle(facts: HostFacts, range: string | null): Obstacle | null {
+  const old = knownValue(facts.pluginSubnet);
+  const given = launchOption(facts, 'ipalloc-default-subnet') ?? launchOption(facts, 'ipalloc-range');
+  const next = given ?? range ?? DEFAULT_RANGE;
+  if (!old || !isIpv4Range(next) || isSameRange(old, next)) return null;
+  return fatalObstacle(
+    (on) =>
+      msg`Docker on ${on} has kept the network "weave" with the subnet ${old}, on which no container of ${next} can start.`,
+    'Remove the containers that use it, and then the network: docker network rm weave',
+  );
+}
 
 /** Returns an obstacle if there are names in PEERS that don't resolve on a host. */
 export const nameObstacle = (unresolved: readonly string[]): Obstacle | null => {

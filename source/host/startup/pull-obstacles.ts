@@ -98,7 +98,7 @@ export function imagesOfSetup(
   occasions: readonly Fetch['runsAt'][] = ['start', 'boot'],
 ): readonly string[] {
   const runs = knownValue(facts.fetches)?.some(
-    ({ command, runsAt }) => command === SETUP && occasions.includes(runsAt),
+    ({ command, runsAt, isSuspected }) => command === SETUP && !isSuspected && occasions.includes(runsAt),
   );
   const [launch, tag] = [knownValue(facts.launchImages), nextTag(facts)];
   return runs && launch && tag !== null ? imageNames(launch.owner, tag) : [];
@@ -106,7 +106,7 @@ export function imagesOfSetup(
 
 /**
  * Returns an obstacle if weave's start, or the boot before it, runs commands that need a registry or another server. A
- * running weave must not be stopped for them, apart from a `weave setup` whose pull `isTried` first.
+ * running weave must not be stopped for one that is known to end the start, apart from a `weave setup` whose pull `isTried` first.
  */
 export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt'], isTried = true): ObstacleResult {
   const all = knownValue(facts.fetches);
@@ -115,9 +115,9 @@ export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt'], isTri
   const isRunning = isContainerRunning(facts);
   const isCovered = ({ command }: Fetch) =>
     command === SETUP && isRunning && isTried && imagesOfSetup(facts).length > 0;
-  const commands = [
-    ...new Set(all.filter((fetch) => fetch.runsAt === occasion && !isCovered(fetch)).map(describeFetch)),
-  ];
+  const open = all.filter((fetch) => fetch.runsAt === occasion && !isCovered(fetch));
+  const fatal = open.filter(({ isSuspected }) => !isSuspected);
+  const commands = [...new Set((fatal.length > 0 ? fatal : open).map(describeFetch))];
   if (commands.length === 0) return null;
   const named =
     commands.slice(0, MOST_FETCHES_NAMED).join(', ') +
@@ -125,6 +125,11 @@ export function fetchObstacle(facts: HostFacts, occasion: Fetch['runsAt'], isTri
   const when = occasion === 'start' ? 'start of weave' : 'boot';
   const isOnlyDocker = all.every(({ command }) => /^(?:docker|weave) /.test(command));
   const server = isOnlyDocker ? 'registry' : 'server';
+  if (fatal.length === 0)
+    return possibleObstacle(
+      (on) => msg`A ${when} on ${on} may run ${named}. Whether weave starts after a failure is not known.`,
+      `If it needs the ${server}, check that this answers there.`,
+    );
   const risk = (on: Message) =>
     msg`Each ${when} on ${on} runs ${named}. Weave stays down if that fails, as it does while the ${server} is away.`;
   const cure = `remove that command${isOnlyDocker ? ', or let it fail by - or || true' : ''}`;

@@ -28,7 +28,7 @@
 # Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the
 #            factor for time limits, if the host is known to be slow. $sudo_said and $sudo_allows tell of an earlier
 #            refusal of sudo (remote/command.ts), and $known_stamps of earlier readings (reuse.sh). With $borrows, the
-#            firewall, the bridge and its containers are left out. These come from the files in probe/:
+#            firewall, the bridge and its containers are left out. $lease_dir is the lock's runtime folder. These come from the files in probe/:
 #              $sudo, $timeout  command prefixes, empty if not needed or not available (common.sh)
 #              $nl, $uid        a newline, and the id of this user (common.sh)
 #              $peers           the arguments of `weave launch` that were found so far (common.sh)
@@ -243,6 +243,7 @@ main() {
     emit_shortages
     if [ -z "${borrows-}" ]; then emit_bridge; else skip_bridge; fi
     if is_for_change || ! is_running; then emit_leftovers; fi
+    if [ -n "$state$listed" ] && { is_running || wants starts; }; then emit_plugin_subnet; fi
   fi
   emit_tombstones
   emit_changes

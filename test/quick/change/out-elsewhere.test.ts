@@ -57,6 +57,21 @@ describe('the plan of a stop on h2', () => {
       'store1 on h1 is not running (exit code 0).',
     ],
     [
+      'a crashed one beside which another version has run',
+      [member('store0', { ...CRASH, image: 'etcd:old', ended: -60 }), member('store1', { started: -600 })],
+      'store0 on h1 is not running (exit code 1).',
+    ],
+    [
+      'a stopped one beside which another version has run for long',
+      [member('store0', { ...STOP, image: 'etcd:old', ended: -60 }), member('store1', { started: -3000 })],
+      'store0 on h1 is not running (exit code 0).',
+    ],
+    [
+      'a namesake of one at stake, although it has a successor',
+      [member('store2', { ...STOP, image: 'etcd:old' }), member('store1', { started: -600 })],
+      'store2 on h1 is not running (exit code 0).',
+    ],
+    [
       'a newer version that has crashed an hour ago',
       [member('store1', { ...CRASH, image: 'etcd:new' })],
       'store1 on h1 is not running (exit code 1).',
@@ -135,6 +150,10 @@ describe('the plan of a stop on h2', () => {
     [
       'an old version beside its successor',
       [member('store0', { ...STOP, image: 'etcd:old' }), member('store1', { started: -600 })],
+    ],
+    [
+      'an old version that was stopped just after the start of its successor',
+      [member('store0', { ...STOP, image: 'etcd:old', ended: -570 }), member('store1', { started: -600 })],
     ],
     ['a job that is at work', shop(HANGING, 'Type=oneshot')],
     ['a unit that reloads', shop('ActiveState=reloading')],

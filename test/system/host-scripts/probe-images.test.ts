@@ -43,7 +43,8 @@ function read(lines: string, files: Files = {}, extras: ProbeOptions = { starts:
   const fetches = knownValue(answer.facts.fetches)?.map(
     ({ runsAt, path, line, command }) => `${runsAt} ${path.split('/').at(-1)}:${line} ${command}`,
   );
-  return { ...answer.facts, fetches, stdout };
+  const suspected = knownValue(answer.facts.fetches)?.map(({ isSuspected }) => isSuspected === true);
+  return { ...answer.facts, fetches, suspected, stdout };
 }
 
 const script = (...lines: string[]) => ({ 'run.sh': ['#!/bin/sh', ...lines, ''].join('\n') });
@@ -124,6 +125,25 @@ describe('what a start fetches', () => {
     ],
     ['no service that is missing', `${LAUNCH}\n[Unit]\nRequires=missing.service`, {}, []],
   ])('follows %s', (_, lines, files, expected) => expect(read(lines, files).fetches).toEqual(expected));
+
+  const PULL = 'docker pull a';
+  it.each<[string, string[], boolean]>([
+    ['under set -e', ['set -eu', PULL, 'true'], false],
+    ['under set -o errexit', ['set -o errexit', PULL, 'true'], false],
+    ['as the last command', [PULL, '', '# end'], false],
+    ['before || exit', [`${PULL} || exit 1`, 'true'], false],
+    ['after a branch', ['set -e', 'if true; then', 'echo', 'fi', PULL, 'true'], false],
+    ['without set -e', [PULL, 'true'], true],
+    ['after set +e', ['set -e', 'set +e', PULL, 'true'], true],
+    ['as a condition', ['set -e', `if ! ${PULL}; then`, 'echo', 'fi'], true],
+    ['in a branch', ['set -e', 'if [ -e /a ]; then', PULL, 'fi'], true],
+    ['in a function', ['set -e', 'refresh() {', PULL, '}', 'true'], true],
+    ['before &&', ['set -e', `${PULL} && echo new`, 'true'], true],
+    ['in a pipe', ['set -e', `${PULL} | logger`], true],
+    ['as a wait', ['set -e', 'until curl http://$(hostname):6782/status; do sleep 1; done'], true],
+  ])('a command %s is only suspected: %j %s', (_, lines, expected) =>
+    expect(read(`ExecStartPre={}/run.sh\n${LAUNCH}`, script(...lines)).suspected).toEqual([expected]),
+  );
 
   it("is unknown if a required service can't be read", () =>
     expect(read(`${LAUNCH}\n[Unit]\nRequires=slow.service`).fetches).toBeUndefined());

@@ -10,9 +10,11 @@ import {
   msg,
   uniqueMessages,
 } from '../../../base/text/message.ts';
+import type { Millis } from '../../../base/time.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { detectPartition } from '../../../cluster/partitions.ts';
+import { findWeavePort, udpPorts } from '../../../cluster/weave-port.ts';
 import { weaveEndpoint } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { isReset } from '../../../host/peer-state.ts';
@@ -23,6 +25,7 @@ import {
   hasFault,
   isLinked,
   OWN_FAULTS,
+  type PeerReport,
 } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check, checkOn, mandatoryCheck } from '../check.ts';
@@ -124,6 +127,17 @@ export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], ch
 export const stoppedPeerGoneFromMesh = (id: HostAddress, others: readonly HostAddress[]): Check =>
   unlessOnlyPeer(others, goneFromMesh(id, others, 'out-of-sight'));
 
+/** A link waits for its first UDP heartbeat for a second or two. */
+const HEARTBEAT_TIME: Millis = 5_000;
+
+/** Whether a peer that has run for a while has no link but those that still wait for UDP. */
+function lacksUdp(context: CheckContext, id: HostAddress, report: PeerReport): boolean {
+  const { state } = lookUpHost(context, id);
+  const has = (wanted: Connection['state']) => report.connections.some((one) => one.state === wanted);
+  if (!state?.poll || state.poll.at - (state.since ?? 0) < HEARTBEAT_TIME || has('established')) return false;
+  return has('pending') || hasFault(report, 'no-forwarders');
+}
+
 /** Checks that the host is linked in both directions with every other peer that is present. */
 export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress[]): Check => {
   const title = msg`${hostRef(id)} and the other peers are linked both ways`;
@@ -132,9 +146,11 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
       const unlinked = reports.filter(
         (other) => !areLinked(report, other.report) && !areIndirect(context, id, other.id),
       );
-      return unlinked.length === 0
-        ? null
-        : msg`${hostRef(id)} is not linked with ${listHosts(unlinked)} yet.`;
+      if (unlinked.length === 0) return null;
+      const notYet = msg`${hostRef(id)} is not linked with ${listHosts(unlinked)} yet.`;
+      if (!lacksUdp(context, id, report)) return notYet;
+      const ports = udpPorts(findWeavePort(context.view, id, ...others));
+      return msg`${notYet} TCP connects, but no UDP arrives. Check that the firewalls pass ${ports} both ways.`;
     }),
   );
 };

@@ -21,7 +21,7 @@ import { fileObstacle } from '../../../host/startup/file-obstacles.ts';
 import { scriptObstacle } from '../../../host/startup/install-obstacles.ts';
 import { iptablesObstacle, leftoverRuleObstacle } from '../../../host/startup/iptables-obstacles.ts';
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
-import { nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
+import { nameObstacle, oldNetworkObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
 import { type Obstacle, undecidedObstacle } from '../../../host/startup/obstacle.ts';
 import { lastFailureGap, lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
@@ -91,6 +91,12 @@ const routeCheck = obstacleCheck('range-free', 'No route overlaps the IP range',
   return undecidedObstacle((on) => msg`The routes of ${on} are not known: ${routes.because}.`);
 });
 const noRouteOverlaps: typeof routeCheck = (...hosts) => warningsBlock(routeCheck(...hosts));
+
+/** Checks that Docker has no network of an earlier weave with another subnet. `chosen` is a range that is in no file yet. */
+export const noOldNetwork = (chosen?: string) =>
+  obstacleCheck('old-network', 'Docker has no network of another subnet', (facts, { view }) =>
+    oldNetworkObstacle(facts, chosen ?? lastKnownRange(view)),
+  );
 
 function untestedNamesObstacle(facts: HostFacts): Obstacle | null {
   const names = (launchPeers(facts) ?? []).filter((entry) => !isIp(entry) && !facts.file.resolved[entry]);
@@ -216,6 +222,7 @@ export const willStartWithCopy = (
   hasDiskSpace(ids),
   scriptWorks(ids),
   noRouteOverlaps(ids, copySource),
+  noOldNetwork()(ids, copySource),
   systemdReadsCopiedFile(ids, copySource),
 ];
 

@@ -1,13 +1,13 @@
 # Lets a script see Docker and weave as the unit does, whatever the account's login shell has set.
 
 # The variables that choose the image of the weave script, and how it talks to Docker, to weave and to the firewall.
-setting_names="DOCKERHUB_USER|DOCKER_API_VERSION|DOCKER_HOST|DOCKER_CONTEXT|DOCKER_TLS_VERIFY|DOCKER_CERT_PATH|DOCKER_BRIDGE|IPTABLES_BACKEND|WEAVE_VERSION|WEAVE_PORT|WEAVE_HTTP_ADDR|WEAVE_CONTAINER_NAME"
+setting_names="DOCKERHUB_USER|DOCKER_API_VERSION|DOCKER_HOST|DOCKER_CONFIG|DOCKER_CONTEXT|DOCKER_TLS_VERIFY|DOCKER_CERT_PATH|DOCKER_BRIDGE|IPTABLES_BACKEND|WEAVE_VERSION|WEAVE_PORT|WEAVE_HTTP_ADDR|WEAVE_CONTAINER_NAME"
 
 # Drop these, and those that only a login has.
 # `eval $(weave env)` in a profile, for one, leads Docker through weave's proxy.
 IFS="|"
 # shellcheck disable=SC2086 # Split into names.
-unset $setting_names DOCKER_CONFIG DOCKER_CLIENT_ARGS WEAVEEXEC_DOCKER_ARGS WEAVE_DEBUG
+unset $setting_names DOCKER_CLIENT_ARGS WEAVEEXEC_DOCKER_ARGS WEAVE_DEBUG
 unset IFS
 
 # Filter: turns an environment file into NAME=VALUE words for `env` or `export`.

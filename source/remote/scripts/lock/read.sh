@@ -12,8 +12,8 @@
 # fenced command is one that lock/fence.sh runs under the lock.
 runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running log=$2/lock.log
 
-# Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
-. ./lib/lock-folder.sh
+# Defines `is_usable FOLDER`: whether the lock can use it. If not, it sets $why to the reason.
+. ./lib/lock-usable.sh
 # Defines `is_lease FILE`: whether it is a plain file of this account that no other user can replace.
 . ./lib/lock-is-lease.sh
 . ./lib/lock-checksum.sh
@@ -24,14 +24,6 @@ finish() { emit weave-console-lock end; exit 0; }
 
 # emit_age FILE FIELD: prints the seconds since the file was last written.
 emit_age() { mtime=$(stat -c %Y -- "$1") && emit "$2" "$((now - mtime))"; }
-
-# is_usable FOLDER: whether it is safe, or missing where this account could create it. Sets $why.
-is_usable() {
-  # Find the nearest path that exists: the folder itself, or one above it.
-  above=$1
-  while [ ! -e "$above" ] && [ ! -L "$above" ]; do above=$(dirname -- "$above"); done
-  if [ "$above" = "$1" ]; then is_safe "$1"; else why=cannot; [ -w "$above" ]; fi
-}
 
 exec 2>/dev/null
 IFS= read -r token

@@ -99,6 +99,20 @@ list_plugin_networks() {
   printf '\n@ endpoints-known\n'
 }
 
+# Prints the subnet of Docker's network `weave`. That outlives a reset while a container uses it, and no launch mends it.
+emit_plugin_subnet() {
+  network_stamp=
+  pid=${state#*'"Pid":'}
+  if is_running && [ -n "$daemon_stamp" ]; then network_stamp=$daemon_stamp-${pid%%[!0-9]*}; fi
+  reuse plugin-subnet "$network_stamp" && return
+  set -- $(ask_docker network inspect -f "$SUBNET_FORMAT" weave)
+  [ "${1-}" != weavemesh ] || emit plugin-subnet "${2-}"
+  running_option ipalloc-default-subnet
+  [ -n "$value" ] || running_option ipalloc-range
+  # Somebody may mend a wrong one at any moment.
+  [ "${2:-$value}" != "$value" ] || emit_stamp plugin-subnet "$network_stamp"
+}
+
 # Prints the sections of bridge.awk's input that must be read before the containers are listed: one that stops in
 # between is then not listed at all. A section begins with `@ NAME`, and ends with `@ NAME-known` if it is complete.
 list_attachments() {

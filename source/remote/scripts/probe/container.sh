@@ -26,7 +26,7 @@ use_unit_settings() {
   case ${DOCKER_HOST-} in unix:///run/user/*) unset DOCKER_HOST ;; esac
 
   # Pick out the container's name, and the variables that say how to reach Docker: DOCKER_HOST, DOCKER_CONTEXT,
-  # DOCKER_CERT_PATH and DOCKER_TLS_VERIFY.
+  # DOCKER_CONFIG, DOCKER_CERT_PATH and DOCKER_TLS_VERIFY.
   docker_variables=
   for word in $settings; do
     case $word in

@@ -24,7 +24,9 @@ follow_start() {
 # emit_followed start|boot: prints the commands in $followed that need another machine.
 emit_followed() {
   IFS=$nl
-  for line in $followed; do case $line in 'fetch '*) emit fetch "$1 ${line#* }" ;; esac; done
+  for line in $followed; do
+    case $line in 'fetch '*) emit fetch "$1 ${line#* }" ;; 'maybe '*) emit fetch "$1? ${line#* }" ;; esac
+  done
   unset IFS
 }
 

@@ -20,6 +20,15 @@ emit_fence_state() {
   case $? in 0) emit running no ;; 1) emit running yes ;; esac
 }
 
+try_lock_folders=$(cat ./probe/lock-folders.sh)
+
+# Prints why the lock would be refused here. A majority holds the lock without this host, and a change then fails on it.
+emit_lock_refusal() {
+  [ "$uid" = 0 ] || [ -n "$sudo" ] || return
+  text=$($sudo $timeout sh -c "$try_lock_folders" lock-folders "$state_dir" ${lease_dir:+"$lease_dir"})
+  [ -z "$text" ] || emit lock-refusal "$text"
+}
+
 # Prints what job/run.sh has written down. It comes after the fence's state: if no command ran then, it is complete.
 emit_job() {
   if text=$($sudo head -c 65536 -- "$state_dir/job"); then
@@ -115,6 +124,7 @@ emit_userspace() {
 # emit_for_change [ENTRY HOST PORT]...: `wants NAME` is true if the console asked for that optional group of facts.
 emit_for_change() {
   emit_fence_state
+  if ! wants files; then emit_lock_refusal; fi
   if wants job; then emit_job; fi
   emit_hooks
   if read_first_line "$root/proc/sys/kernel/osrelease"; then emit kernel "$line"; fi

@@ -80,7 +80,7 @@ may_be_short() {
   # Asking for its free space would mount a disk that a stopped Docker doesn't use.
   if [ -z "$state$listed" ]; then set --; else set -- "$root/var/lib/docker"; fi
   [ $# = 0 ] || ! has_read_error "$1/$docker_file" "$root/var/lib/containerd/$containerd_file" \
-    "$root/proc/$pid/root/weavedb/weave-netdata.db" || return 0
+    "$root/proc/$pid/root/weavedb/weavedata.db" || return 0
   # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
   set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$@" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
   # If stat fails, df must tell.
