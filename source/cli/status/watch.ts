@@ -81,8 +81,7 @@ export const watchStatus = (session: Session, read: Connections['read'], asJson:
     lastEventAt = events[0]?.at ?? lastEventAt;
   };
   const stopAsking = session.askLockFirst(async () => {
-    const { inventory, view } = session.snapshot();
-    if (lock !== null) onLockRead(await readLock(inventory, view, read, lockViewer));
+    if (lock !== null) onLockRead(await readLock(session.snapshot().view, read, lockViewer));
   });
   const unsubscribe = session.subscribe(update);
   return () => {
