@@ -26,14 +26,14 @@ function panelOf(change: ActiveChange): string {
 }
 
 /** Begins a patch day. Each host has the hook unless it is `byHand`, and those in `reboots` get a new kernel. */
-async function patchDay({ peers = 3, reboots = 'h2', byHand = '' } = {}) {
+async function patchDay({ peers = 3, reboots = 'h2', byHand = '', hook = ['sleep 40'] } = {}) {
   const site = await openSite({ scenario: 'applications', peers });
   const { testbed } = site.demo;
   for (const machine of testbed.peers) {
     const { world, host, files } = machine;
     runWorkload(world, host, 4);
     for (const name of ['before-stop', 'after-start']) installHook(machine, name);
-    if (!byHand.includes(host.id)) installHook(machine, 'patch', 'sleep 40');
+    if (!byHand.includes(host.id)) installHook(machine, 'patch', ...hook);
     if (!reboots.includes(host.id)) continue;
     files.write(hostPaths.nextKernel, '6.1.0-41-amd64\n');
     files.write(hostPaths.rebootRequired, '');
@@ -150,8 +150,8 @@ it.each([
 ])(
   'a colleague who resumes takes the result of a hook that still runs, and %s',
   async (_, end, place, text) => {
-    const { site, console, change, reaches, runs, reboots } = await patchDay({ reboots: 'h1' });
-    installHook(site.demo.testbed.machine('h1'), 'patch', 'sleep 120', end);
+    const hook = ['sleep 120', end];
+    const { console, change, reaches, runs, reboots } = await patchDay({ reboots: 'h1', hook });
     await confirm(change, `stop:${h1}`, { group: true });
     await reaches(`patch:${h1} verifying`);
     await console.close();
@@ -180,7 +180,7 @@ it('does not reboot a host on which the update has left weave unable to start', 
   const { site, change, reaches, reboots } = await patchDay({ reboots: 'h1' });
   await confirm(change, `stop:${h1}`, { group: true });
   await reaches(`patch:${h1} verifying`);
-  site.demo.testbed.machine('h1').makeBare();
+  await site.demo.faults.run(' h1');
   await reaches(`work:${h1} blocked`);
   expect(reboots()).toEqual([0, 0, 0]);
 });

@@ -6,7 +6,7 @@ import type { Session } from '../../../source/session/model.ts';
 import { withGoal } from '../../support/change/change-console.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
 
-const { openSite, openConsole, drive, asked, eventually } = memoryTest();
+const { openSite, openConsole, drive, asked, confirm, eventually } = memoryTest();
 
 const addresses = (hosts: string) => hosts.split(' ').map(loopbackAddress);
 const rowsOf = (session: Session) =>
@@ -83,7 +83,8 @@ describe('a change takes its hosts from the lock record', () => {
       await withGoal(anna.service, { kind: 'restart-all', target: null, reason: '' }),
     );
     if (!begun.ok) throw new Error(begun.why);
-    await asked(begun.maintenance, `stop:${ALL[0]}`);
+    await confirm(begun.maintenance, `stop:${ALL[0]}`, { group: true });
+    await asked(begun.maintenance, `stop:${ALL[1]}`);
     await anna.close();
 
     const ben = openConsole('ben', { configured: addresses(hosts) });
