@@ -16,7 +16,7 @@ import { rebootContainers } from '../../source/demo/world/containers.ts';
 import { collectFindings } from '../../source/findings/index.ts';
 import { hookPath } from '../../source/host/hooks.ts';
 import type { ActiveChange, ChangeRequest } from '../../source/session/change/model.ts';
-import { RESTART_HOOKS } from '../simulation/hooks/faults.ts';
+import { RESTART_HOOKS } from '../simulation/hooks/generate.ts';
 import { DRAINED, hookState, installHook, OWED } from '../simulation/world/hook-scripts.ts';
 import { addresses, begin, changeTest, resume } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';

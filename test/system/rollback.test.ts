@@ -3,7 +3,7 @@ import { currentUnresolvedChecks } from '../../source/change/engine/precondition
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
-import { RESTART_HOOKS } from '../simulation/hooks/faults.ts';
+import { RESTART_HOOKS } from '../simulation/hooks/generate.ts';
 import { hookState, installHook } from '../simulation/world/hook-scripts.ts';
 import { addresses, begin, resume, unfinished } from '../support/change/change-test.ts';
 import type { MemorySite } from '../support/change/memory-site.ts';

@@ -1,10 +1,8 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
-import { HOOK_NAMES, type HookName, hookPath } from '../../../source/host/hooks.ts';
+import { type HookName, hookPath } from '../../../source/host/hooks.ts';
 import { installHook } from '../world/hook-scripts.ts';
 import type { Host } from '../world/host.ts';
-
-/** The hooks that any restart runs. */
-export const RESTART_HOOKS = HOOK_NAMES.filter((name) => name !== 'patch');
+import { RESTART_HOOKS } from './generate.ts';
 
 const FAILURE = 'exit 1';
 

@@ -1,7 +1,10 @@
 import { seededRandom } from '../../../source/demo/world/random.ts';
+import { HOOK_NAMES } from '../../../source/host/hooks.ts';
 import { EVENING } from '../plots.ts';
 import { parseSchedule, type Schedule } from '../schedule.ts';
-import { RESTART_HOOKS } from './faults.ts';
+
+/** The hooks that any restart runs. */
+export const RESTART_HOOKS = HOOK_NAMES.filter((name) => name !== 'patch');
 
 const ON_ALL = ['restart-all', 'restart-together', 'set-rolling', 'password', 'upgrade'];
 const ON_ONE = ['restart', 'maintain', 'remove'];

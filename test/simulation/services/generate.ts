@@ -1,5 +1,5 @@
 import { seededRandom } from '../../../source/demo/world/random.ts';
-import { RESTART_HOOKS } from '../hooks/faults.ts';
+import { RESTART_HOOKS } from '../hooks/generate.ts';
 import { parseSchedule, type Schedule } from '../schedule.ts';
 import { type ServiceTrait, SHORT_START } from './traits.ts';
 

@@ -180,7 +180,7 @@ it('does not reboot a host on which the update has left weave unable to start', 
   const { site, change, reaches, reboots } = await patchDay({ reboots: 'h1' });
   await confirm(change, `stop:${h1}`, { group: true });
   await reaches(`patch:${h1} verifying`);
-  await site.demo.faults.run(' h1');
+  await site.demo.faults.run('upgrade h1');
   await reaches(`work:${h1} blocked`);
   expect(reboots()).toEqual([0, 0, 0]);
 });

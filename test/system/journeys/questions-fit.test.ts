@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RESTART_HOOKS } from '../../simulation/hooks/faults.ts';
+import { RESTART_HOOKS } from '../../simulation/hooks/generate.ts';
 import { installHook } from '../../simulation/world/hook-scripts.ts';
 import { boxText, followScreens } from '../../support/change/follow-screens.ts';
 import { openMemorySite } from '../../support/change/memory-site.ts';
