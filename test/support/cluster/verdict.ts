@@ -1,11 +1,14 @@
 import { statusExitCode } from '../../../source/cli/exit-code.ts';
 import { type ClusterView, changedHosts } from '../../../source/cluster/cluster-view.ts';
 import { describePeer } from '../../../source/cluster/describe/peer-status.ts';
+import { withoutMaintenance } from '../../../source/cluster/maintenance.ts';
 import { collectFindings, describeHealth } from '../../../source/findings/index.ts';
 import { isBeingChecked } from '../../../source/host/peer-state.ts';
 
 /** How header, rows, findings and exit code of a view contradict each other; null if they agree. */
 export const contradictionIn = (view: ClusterView): string | null => {
+  // Maintenance changes what people are told, and neither the states nor the exit code.
+  if (view.maintenance) return contradictionIn(withoutMaintenance(view));
   const { peers, change } = view;
   const header = describeHealth(view);
   const findings = collectFindings(view);
