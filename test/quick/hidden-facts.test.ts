@@ -176,6 +176,7 @@ async function planRestart(site: Site) {
 describe('hiding a fact never makes a check pass that has blocked:', () => {
   it.each(Object.entries(unstartable))('%s', async (_, open) => {
     const site = await open();
+    await look(site);
     const blocking = (await planRestart(site)).checks.filter(({ level }) => level === 'block');
     expect(blocking).not.toEqual([]);
     await forHidings(HOST_SETS.slice(0, 2), async (hiding, hosts) => {

@@ -107,8 +107,8 @@ export const plants = {
   },
   'return-asks': {
     file: 'source/change/turn/confirmation.ts',
-    right: '|| isConfirmedHook(context, id)',
-    wrong: '',
+    right: '&& isConfirmedHook(context, id)',
+    wrong: '&& false',
   },
   'quiet-debt': { file: 'source/change/history/next-steps.ts', right: '...describeDebts(run),', wrong: '' },
   'password-on-record': {

@@ -111,7 +111,10 @@ it('takes any host for add, and only the named ones for create', async () => {
   await expect(clusterForChange('add-peer', ['$(x)'], cluster)).rejects.toThrow('is not an address');
   const { inventory } = await clusterForChange('bootstrap', ['10.0.0.9', '10.0.0.1'], cluster);
   expect(addresses(inventory.hosts)).toEqual(['10.0.0.1', '10.0.0.9']);
-  expect(await clusterForChange('bootstrap', [], cluster)).toEqual(cluster);
+  expect((await clusterForChange('bootstrap', [], cluster)).inventory).toEqual({
+    ...cluster.inventory,
+    findLogin: undefined,
+  });
 });
 
 it('takes USER@HOST in --peers and for a new host, before --user', async () => {

@@ -59,7 +59,7 @@ it.each([
   ['is silent', false, hosts, 5000, []],
   ['has answered its poll', true, hosts, 0, []],
   ['has refused SSH', false, withLook(hosts, 3, silent()), 0, []],
-  ['may be a peer that the config seems to lack', true, hosts.slice(1), 5000, []],
+  ['has another address than a peer that is yet to be found', false, hosts.slice(1), 5000, []],
 ])('a slow spare that %s is waited for: %s', async (_, isRead, given, pollTime, wanted) => {
   const { outside } = await pollWithSlowH4(given, pollTime, wanted);
   expect(outside.map(({ reading }) => reading !== null)).toEqual([isRead]);

@@ -107,6 +107,9 @@ describe('TypeScript and the scripts agree', () => {
   ])('on the reasons of the group %s', (group, text, pattern) => {
     const words = new Set([...text.matchAll(pattern)].map(([, word, other]) => word ?? other));
     if (group === 'lock') for (const word of lockResults) words.delete(word);
+    // The probe also tries the lock's folders.
+    if (group === 'probe')
+      for (const word of ['cannot', 'foreign-file', 'foreign-folder']) words.delete(word);
     expect(words).toEqual(new Set(Object.keys(REASONS[group])));
   });
 

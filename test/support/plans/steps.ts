@@ -12,6 +12,7 @@ import { storeSides } from '../../../source/change/procedures/params/heal.ts';
 import { storeMove } from '../../../source/change/procedures/params/move.ts';
 import { storeUpgradeTarget } from '../../../source/change/procedures/params/upgrade.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
+import { buildView } from '../../../source/cluster/build-view.ts';
 import type { PeerReport, RingEntry } from '../../../source/weave/peer-report.ts';
 import { trafficTestOf } from '../cluster/containers.ts';
 import { hasTrace } from '../cluster/traces.ts';
@@ -158,7 +159,9 @@ export const exampleParams = (kind: ChangeKind) => {
     params:
       command === 'upgrade'
         ? anUpgrade
-        : (params?.resolve(params.example, { passwords } as Lookups) as StoredParams | undefined),
+        : (params?.resolve(params.example, { passwords, view: buildView('c', [], { now: 0 }) } as Lookups) as
+            | StoredParams
+            | undefined),
   };
 };
 
