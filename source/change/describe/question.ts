@@ -124,7 +124,7 @@ function undoLines(run: Run, steps: readonly Step[]) {
   return mergeUndos(undos).map((text, index) => line(index === 0 ? msg`Undo: ${text}` : text));
 }
 
-/** Whether this console has sent the same step to another host on this patch day. What holds for all is said once. */
+/** Whether another host has had the same step on this patch day. Its reason is said once, and its risks each time. */
 const repeatsLastTurn = (run: Run, { on, why }: Step): boolean =>
   run.procedure.isPatchDay === true &&
   allSteps(run).some(
@@ -144,8 +144,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const { context } = run;
   const atRisk = context && risksOf(run, context, asked);
   const outage = atRisk && describeOutage(run, context, atRisk.losses);
-  const unfinished = repeatsLastTurn(run, step) ? { unfinished: [] } : {};
-  const risks = (atRisk ? describeRisks(run, context, { ...atRisk, ...unfinished }) : []).map((risk) =>
+  const risks = (atRisk ? describeRisks(run, context, atRisk) : []).map((risk) =>
     indentedLine(risk, 'warning', '▲ '),
   );
   // If a failure has started a rollback, the question begins with it, unless this step is being retried.
