@@ -63,6 +63,8 @@ const notInThesePlans: Partial<Record<Name, string>> = {
   ipv6OnlyPorts: 'It matters only beside a socket on a port of weave, as below.',
   ipsec: 'A start of weave writes these rules anew.',
   missingIpsecModules: 'It matters only with a password.',
+  passwordCopies: 'It matters only with a password.',
+  kernel: 'Only the record of a maintenance has it.',
   'applications.keptLists': 'Only a resumed change reads them.',
 };
 

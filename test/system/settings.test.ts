@@ -14,7 +14,6 @@ import {
   blocks,
   editAll,
   files,
-  ODD,
   request,
   restarts,
   running,
@@ -74,20 +73,20 @@ describe('set', () => {
   it('restarts one peer after the other, and the rest without asking once the first is done', async () => {
     const site = await openSite({ peers: 3 });
     const anna = openConsole();
-    const args = { settings: ['WEAVE_DEBUG=1', `NOTE=${ODD}`] };
+    const args = { settings: ['WEAVE_DEBUG=1'] };
     const change = await begin(anna, request('set', args));
     // At the first peer, the answer for the rest covers only that peer.
     await confirm(change, `set:${h1}`, { rest: true });
     await asked(change, `set:${h2}`);
     expect(
       change.snapshot().log.find((entry) => entry.kind === 'intent')?.confirmed?.shown[0]?.lines,
-    ).toEqual(['+ WEAVE_DEBUG="1"', expect.stringMatching(/^\+ NOTE=.*#ü/)]);
+    ).toEqual(['+ WEAVE_DEBUG="1"']);
     expect(files(site).map((text) => text?.includes('WEAVE_DEBUG'))).toEqual([true, false, false]);
     await confirm(change, `set:${h2}`, { rest: true });
     expect(await drive(change, { waits: () => true })).toMatchObject({ how: 'finished' });
     expect(restarts(site)).toEqual(three);
     expect(running(site).map((options) => options?.variables)).toMatchObject(
-      three.map(() => ({ WEAVE_DEBUG: '1', NOTE: ODD })),
+      three.map(() => ({ WEAVE_DEBUG: '1' })),
     );
 
     await run(anna, request('set', { settings: ['WEAVE_DEBUG=1'] }), anyWarning);

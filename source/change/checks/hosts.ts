@@ -3,13 +3,13 @@ import { hostRef, hostsIn, type Message, msg } from '../../base/text/message.ts'
 import type { Gap } from '../../cluster/gaps.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
 import { isReadAsRoot } from '../../host/facts/account.ts';
-import { knownValue } from '../../host/facts/known.ts';
 import { gapsInFacts } from '../../host/gaps.ts';
 import { type HostFacts, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeReason } from '../../host/reasons.ts';
 import { explainShellError, LIMITED_SUDO } from '../../remote/shell-errors.ts';
 import { type Check, type CheckContext, check, checkOn, onlyInPlan } from './check.ts';
+import { checkFact } from './facts.ts';
 import {
   checkHostFacts,
   lookUpHost,
@@ -126,11 +126,12 @@ export const lockCanBeHeld = (hosts: readonly HostAddress[]): Check =>
   onlyInPlan(
     check('lock-folders', 'The lock can be held on each host that changes', (context) =>
       mergeIssues(
-        hosts.map((id) => {
-          const word = knownValue(lookUpHost(context, id).facts?.lockRefusal);
-          const why = word && describeReason('lock', word);
-          return why ? msg`The lock can't be held on ${hostRef(id)}: ${endSentence(why)}` : null;
-        }),
+        readableHosts(context, hosts).map((id) =>
+          checkFact(context, id, 'lockRefusal', (word) => {
+            const why = word && describeReason('lock', word);
+            return why ? msg`The lock can't be held on ${hostRef(id)}: ${endSentence(why)}` : null;
+          }),
+        ),
       ),
     ),
   );

@@ -113,9 +113,10 @@ export const reclaimDeadPeer = (plan: TargetedInput, isReinstalled = false) => {
     /** Returns what a person must remember afterwards. `more` is for a host that was not reset. */
     afterwards: (saved: SavedState, more: Message = ''): Message | undefined => {
       const reminder = msg`Reset ${hostRef(id)} before weave ever starts there again: it still has its old data.${more}`;
-      const first =
-        describeExpulsion(saved, id) ?? (removalState.read(saved).resetHost ? undefined : reminder);
-      const sentences = [first ?? [], describeAftermath(saved, id) ?? []].flat();
+      const expulsion = describeExpulsion(saved, id);
+      const needsReset = expulsion === undefined && !removalState.read(saved).resetHost;
+      // The expulsion ends with commands.
+      const sentences = [needsReset ? reminder : [], describeAftermath(saved, id) ?? [], expulsion ?? []].flat();
       return sentences.length > 0 ? joinMessages(sentences) : undefined;
     },
   };

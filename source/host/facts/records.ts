@@ -114,7 +114,7 @@ export const restarting = defineFact<boolean>({
 
 /** Why the lock can't use its folders on a host, as a word of `REASONS.lock`; null if it can. */
 export const lockRefusal = defineFact<string | null>({
-  subject: 'job',
+  subject: 'lock',
   readWhen: 'change',
   fields: { 'lock-refusal': keep },
   example: [],

@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { statusExitCode } from '../../../source/cli/exit-code.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
-import { describeQuorum } from '../../../source/cluster/describe/peer-status.ts';
 import { allocate, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import { collectFindings, describeHealth, trackFindingTimes } from '../../../source/findings/index.ts';
 import { viewChanges } from '../../../source/findings/timeline/events.ts';
@@ -57,22 +55,6 @@ it.each(ids(4))('offers to heal a peer that made a cluster of its own, after %s 
     title: `2 clusters: ${rest.join(' ')} | h5`,
     fix: { kind: 'heal-split', target: null },
   });
-});
-
-it.each([
-  ['h1 h2', '', 'quorum ok: 5 of 5 peers linked, 3 needed', 0],
-  ['h1 h2', 'h3 h4 h5', 'quorum not known: 2 of 5 answer', 4],
-  ['h1 h2 h6 h7', 'h3 h4 h5', 'quorum not known: 2 of 5 answer', 4],
-  ['h1 h2 h3', 'h4 h5', 'quorum ok: 3 of 5 peers linked, 3 needed', 3],
-  ['h1 h2 h3', 'h3 h4 h5', 'QUORUM LOST: 2 of 5 peers linked, 3 needed', 4],
-])('counts all of PEERS if the config has %s, and "%s" are stopped', (known, stopped, text, code) => {
-  const bench = clusterOf(5, 2);
-  for (const id of ids(7)) {
-    if (!known.includes(id)) bench.config.delete(id);
-    if (stopped.includes(id)) bench.world.wipe(id);
-  }
-  bench.pass(10);
-  expect([describeQuorum(bench.view()).text, statusExitCode(bench.view(), 'free')]).toEqual([text, code]);
 });
 
 it('counts no peer as linked that weave only still lists', () => {

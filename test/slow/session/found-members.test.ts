@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../source/base/text/render.ts';
+import { describeQuorum } from '../../../source/cluster/describe/peer-status.ts';
 import { loopbackAddress } from '../../../source/demo/testbed.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { Session } from '../../../source/session/model.ts';
@@ -47,12 +48,18 @@ it.each([
   expect(rowsOf(session)).toEqual(all);
 });
 
-it('a member that is down has its row, and counts for the quorum', async () => {
-  await openSite({ scenario: 'dead-peer' });
-  const { session, service } = openConsole('anna', { configured: addresses('h1') });
+it.each([
+  ['h1', 'h5', 'quorum ok: 4 of 5 peers linked, 3 needed'],
+  ['h1 h2', 'h3 h4 h5', 'QUORUM LOST: 2 of 5 peers linked, 3 needed'],
+  ['h1 h2 h3', 'h4 h5', 'quorum ok: 3 of 5 peers linked, 3 needed'],
+])('with a config of %s, the quorum counts %s, which are down', async (hosts, down, text) => {
+  const { world } = await openSite();
+  for (const id of down.split(' ')) world.powerOff(id);
+  const { session, service } = openConsole('anna', { configured: addresses(hosts) });
   await service.prepare(null);
-  const { configured, connected } = session.snapshot().view.quorum.mesh;
-  expect([rowsOf(session), configured, connected]).toEqual([ALL, 5, 4]);
+  await eventually(() =>
+    expect([rowsOf(session), describeQuorum(session.snapshot().view).text]).toEqual([ALL, text]),
+  );
 });
 
 it.each([

@@ -31,6 +31,7 @@ async function patchDay(peers = 3) {
   const seen = new Set<string>();
   change.subscribe(() => seen.add(panel()));
   return {
+    site,
     change,
     pass,
     seen,
@@ -80,13 +81,13 @@ it('goes through an unannounced reboot, an announced one and other work, without
     await expect(text).toMatchFileSnapshot(`../../golden/screens/patch-day-${name}.txt`);
 });
 
-it('takes a reboot before the stop is verified for a power cut, and still invites the work', async () => {
-  const { change, fault } = await patchDay();
+it('takes a reboot during the stop for a power cut, and not for the work', async () => {
+  const { site, change, fault } = await patchDay();
   const unsubscribe = change.subscribe(() => {
     const { phases, at } = change.snapshot().run;
-    if (phases[at]?.phase !== 'verifying') return;
+    if (phases[at]?.phase !== 'running') return;
     unsubscribe();
-    void fault('reboot h1');
+    site.world.after(500, () => void fault('reboot h1'));
   });
   await confirm(change, `stop:${h1}`);
   await eventually(() => {

@@ -104,7 +104,12 @@ export const byHand: readonly Work[] = [
   mending('correct the fixed address', /^Give each its own address/, 'address twice'),
   mending('create the container again', /^WeaveDNS listens on 172\.20\.0\.1/, 'name server gone'),
   mending('start the container', /docker start api$/, 'failed start'),
-  mending('create the network', /docker network create --driver weavemesh/, 'pruned network'),
+  mending('replace the network', /docker network rm weave\s+docker network create /, 'old network'),
+  mending(
+    'create the network',
+    /^To create it again[\s\S]*docker network create --driver weavemesh/,
+    'pruned network',
+  ),
   mending('create weavedb', /docker create --name weavedb/, 'pruned weavedb'),
   mending('run after-start', /hooks\/after-start && rm -f \S+after-start-owed/, 'owed hook'),
   mending('expose the host', /weave expose 10\.2\.1\.1\/24\b/, 'lost exposure'),

@@ -98,6 +98,7 @@ const defects = {
   },
   'old socket of Docker': { probe: withField('docker-fault stale-socket'), endsWithRouter: true },
   'pruned network': { probe: withField('docker-fault no-network') },
+  'old network': { probe: withField('plugin-subnet 10.50.0.0/16') },
   'pruned weavedb': { probe: withField('docker-fault no-data weave') },
   'lost exposure': {
     probe: withField('exposed 10.2.1.1/24\n= address 3: docker0 inet 172.17.0.1/16 scope global'),

@@ -230,6 +230,10 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     row: ['start-will-fail: copy the script'],
   },
   'a pruned network': { make: onH2('pruned network'), row: ['docker-network-missing: create the network'] },
+  'a network of an earlier weave': {
+    make: onH2('old network'),
+    row: ['docker-network-outdated: replace the network'],
+  },
   'a host that is still drained': { make: onH2('owed hook'), row: ['hook-owed: run after-start'] },
   'a pruned weavedb': { make: onH2('pruned weavedb'), row: ['weavedb-missing: create weavedb'] },
   'an exposed address after a reboot': { make: onH2('lost exposure'), row: ['expose-lost: expose the host'] },

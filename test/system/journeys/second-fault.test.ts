@@ -21,6 +21,8 @@ type Situation = {
   readonly peers: readonly number[];
   /** What the screens must have said on the way. */
   readonly says?: readonly RegExp[];
+  /** The notes that stay. */
+  readonly findings?: readonly string[];
 };
 
 const situations: readonly Situation[] = [
@@ -116,6 +118,7 @@ const situations: readonly Situation[] = [
     command: 'password',
     twists: [[/your decision.*Restart weave on 5 peers/, 'off h3']],
     peers: [1, 2, 4, 5],
+    findings: ['password-outside'],
   },
   {
     name: 'a peer dies while the MTU is changed',
@@ -158,12 +161,13 @@ const situations: readonly Situation[] = [
     command: 'create',
     twists: [[/your decision.*Prime h1/, 'off h3']],
     peers: [1, 2, 4, 5],
+    findings: ['password-outside'],
   },
 ];
 
 describe('the screens lead to a healthy cluster when', () => {
   it.for(sampleEvery(6, situations))('$name', async (situation, { onTestFinished }) => {
-    const { demo: options, command, twists, peers, says = [] } = situation;
+    const { demo: options, command, twists, peers, says = [], findings = [] } = situation;
     const site = await openMemorySite(options);
     const { testbed, faults } = site.demo;
     const anna = site.connect('anna', { interval: 2_000, readsAuditLogs: true, hasLabels: true });
@@ -186,7 +190,7 @@ describe('the screens lead to a healthy cluster when', () => {
     });
 
     const members = peers.map(firstAddress);
-    expect(summarizeStatus(await site.complete(site.status()))).toMatchObject(healthy(members));
+    expect(summarizeStatus(await site.complete(site.status()))).toMatchObject({ ...healthy(members), findings });
     for (const n of peers)
       expect(testbed.machine(`h${n}`).files.read(hostPaths.environmentFile)).toContain(
         `PEERS="${members.join(' ')}"\n`,

@@ -25,7 +25,8 @@ try_lock_folders=$(cat ./probe/lock-folders.sh)
 # Prints why the lock would be refused here. A majority holds the lock without this host, and a change then fails on it.
 emit_lock_refusal() {
   [ "$uid" = 0 ] || [ -n "$sudo" ] || return
-  text=$($sudo $timeout sh -c "$try_lock_folders" lock-folders "$state_dir" ${lease_dir:+"$lease_dir"})
+  text=$($sudo $timeout sh -c "$try_lock_folders" lock-folders "$state_dir" ${lease_dir:+"$lease_dir"}) ||
+    { emit_unknown lock-refusal failed sh; return; }
   [ -z "$text" ] || emit lock-refusal "$text"
 }
 
