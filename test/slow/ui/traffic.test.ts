@@ -42,7 +42,7 @@ describe('the header', () => {
           const parts = (last?: Model['view']['traffic']) =>
             headerOf({ model: tested(model, last), lock: { view } }, columns)
               .split(/ {2,}/)
-              .filter((part) => !/^(?:quorum|traffic)/.test(part));
+              .filter((part) => !/^(?:quorum|traffic|\d+ of \d+ linked)/.test(part));
           expect(parts(lastTest())).toEqual(parts());
         }
   });

@@ -126,7 +126,7 @@ it('status begins with a running change, and only notes the lists that it has ye
     });
   };
   const page = pageWhileAdding(site.configured[5]);
-  expect(page[0]).toMatch(/: change in progress, add h6: .*; healthy/);
+  expect(page[0]).toMatch(/: change in progress, add h6: .*; h6 in maintenance/);
   expect(page).toContain('note: PEERS differs on h4');
   expect(pageWhileAdding('10.0.0.99')).toContain('warning: PEERS differs on h4');
   site.close();

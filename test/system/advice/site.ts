@@ -70,6 +70,9 @@ export const openSite = async (
       const { session } = site;
       session.pollNow();
       await complete(session.readAgain(session.snapshot().inventory.hosts.map(({ address }) => address)));
+      // A change that has just ended counts until the next view.
+      const { maintenance, change } = session.snapshot().view;
+      if (maintenance && !change) await shared.pass(5_000);
       return [...(await connectionFindings()), ...collectFindings(session.snapshot().view)];
     },
   };
