@@ -50,7 +50,7 @@ it.each([
 
 it.each([
   ['h1', 'h5', 'quorum ok: 4 of 5 peers linked, 3 needed'],
-  ['h1 h2', 'h3 h4 h5', 'QUORUM LOST: 2 of 5 peers linked, 3 needed'],
+  ['h1 h2', 'h3 h4 h5', 'quorum not known: 2 of 5 answer'],
   ['h1 h2 h3', 'h4 h5', 'quorum ok: 3 of 5 peers linked, 3 needed'],
 ])('with a config of %s, the quorum counts %s, which are down', async (hosts, down, text) => {
   const { world } = await openSite();
