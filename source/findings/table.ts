@@ -149,7 +149,7 @@ export const findingTable = {
   'docker-unusable': {},
   // Weave has outlived a restart of Docker, so no new container can join. Remedy: Restart weave.
   'docker-lost': { suppressedBy: ['change'] },
-  // Docker's network `weave`, or the container with weave's data, was deleted. Remedy: Run the command in the finding.
+  // Docker's network `weave` is gone or outdated, or the container with weave's data is gone. Remedy: Run the command in the finding.
   'docker-network-missing': { suppressedBy: ['change'] },
   'docker-network-outdated': { suppressedBy: ['change'] },
   'weavedb-missing': { suppressedBy: ['change'] },
