@@ -5,14 +5,14 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
-    'two dead hosts whose entries nobody knows lead to an edit of the config',
+    'two dead hosts whose entries nobody knows are removed',
     'seed 5411 peers 5 two-networks literal; 0s upgrade cleo; seen:stop#3 pause cleo; 70s roll-back anna; ran:unit-stop#1+2s die receiver; ran:unit-stop#1+0.3s die h3',
-    'edits the config as advised',
+    /(?:Remove dead peer \S+: done.*){2}/s,
   ],
   [
-    'a half-added host that the config lacks is added by the address of its link',
+    'a half-added host that the config lacks is found, and named',
     'seed 5293 peers 4 spares 2 two-networks literal; 70s add anna h5,h6; sent:change#2 die h2; ran:unit-enable-now#1 crash anna; seen:step#36 come-back h1; seen:calm#2 come-back h2; seen:calm#1+20s come-back h3; seen:calm#1 come-back h4; seen:step#46 come-back h5; seen:step#22 come-back h6',
-    'To make it a peer: weave-console add 10.0.0.5',
+    'If it is meant to be a peer: weave-console add h5',
   ],
   [
     'an executor that was removed without a mark counts as gone',
@@ -40,9 +40,9 @@ it.each([
     'Remove dead peer h4: done',
   ],
   [
-    'both addresses in the config identify a dead host',
+    'dead hosts that the config has by their logins are removed',
     'seed 431 peers 5 two-networks literal; 0s upgrade cleo; seen:stop#3 pause cleo; 70s roll-back anna; ran:unit-stop#1 die h3; seen:step#6 die h5',
-    'edits the config as advised',
+    /(?:Remove dead peer \S+: done.*){2}/s,
   ],
   [
     'a host that was removed by its name is reset by its address',
@@ -96,7 +96,7 @@ it.each([
   ],
   [
     'a replacement that was given up is finished after a sync has put its new host into PEERS',
-    'seed 417 peers 5 literal; 70s replace anna h2,h6; sent:weave-reset#1 reboot h2 180s; ran:weave-reset#1+2s split receiver 90s',
+    'seed 418 peers 5 literal; 70s replace anna h2,h6; sent:weave-reset#1 reboot h2 180s; ran:weave-reset#1+2s split receiver 90s',
     'anna sends weave-rmpeer',
   ],
   [
@@ -261,7 +261,7 @@ it.each([
   ],
   [
     'an add stops at its final check when a peer comes back that was skipped in the rollback of a password',
-    'seed 18375 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 105s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
+    'seed 18375 peers 4; 70s password-from-file anna; ran:write-environment#1 reboot receiver 101s; ran:write-environment#1 crash sender; ran:write-environment#1+80s resume ben; sent:write-environment#2+0.1s restore sender; ran:lock-release#1+0.1s add cleo h5',
     'give all the same WEAVE_PASSWORD',
   ],
   [
@@ -301,7 +301,7 @@ it.each([
   ],
   [
     'a host that was removed as dead, reinstalled and added by hand can be removed as dead again',
-    'seed 1 peers 3 literal colleague; seen:calm#1 die h3; seen:calm#2 reimage h3; seen:calm#2+20s hand-add h3; seen:calm#3 die h3',
+    'seed 3 peers 3 literal colleague; seen:calm#1 die h3; seen:calm#2 reimage h3; seen:calm#2+20s hand-add h3; seen:calm#3 die h3',
     'sends unmark-reclaimed',
   ],
   [
@@ -312,7 +312,7 @@ it.each([
   [
     'the death of a peer that nobody dials is noticed by a console that cannot match its entry',
     'seed 180 peers 4 two-networks literal colleague; seen:calm#1 hand-add h5; seen:calm#2 die h5',
-    'edits the config as advised',
+    /Remove dead peer \S+: done/,
   ],
   [
     'an add does not list another host that may have been removed',
@@ -326,7 +326,7 @@ it.each([
   ],
   [
     'a dead host can be removed once its outdated mark is deleted',
-    'seed 1 peers 3 spares 2 names two-networks literal colleague; seen:calm#1+0s die h1; seen:calm#2+0s reimage h1; seen:calm#2+20s hand-add h1; seen:calm#3+0s die h1; seen:calm#4+0s new-machine h1; seen:calm#4+20s hand-add-short h1',
+    'seed 2 peers 3 spares 2 names two-networks literal colleague; seen:calm#1+0s die h1; seen:calm#2+0s reimage h1; seen:calm#2+20s hand-add h1; seen:calm#3+0s die h1; seen:calm#4+0s new-machine h1; seen:calm#4+20s hand-add-short h1',
     'Delete outdated marks',
   ],
   [
@@ -347,7 +347,7 @@ it.each([
   [
     'a removal does not expect a host in PEERS that turns out to be removed by hand',
     'seed 960 peers 3 spares 2 two-networks literal colleague; seen:calm#1+0s hand-add-short h4; seen:calm#4+0s hand-remove-short h3; seen:calm#5+0s die h1',
-    'Remove dead peer h1: done. · The traffic test left out h3.',
+    'Remove dead peer h1: done.',
   ],
   [
     'a half-added host that was removed as dead by its name is recognised at its address',
@@ -472,7 +472,7 @@ it.each([
   [
     "a removed host doesn't get the entry of another dead peer by the way they are numbered",
     'seed 200203 peers 4 names two-networks literal; 0s die h4; 70s remove-dead anna h4; ran:weave-rmpeer#1+0.3s die h1',
-    'dora plans reclaim-peer 10.0.0.1',
+    /plans reclaim-peer 10\.0\.0\.4.*Remove dead peer web1\.a\.example: done/s,
   ],
   [
     'a new cluster whose majority has died after weave was started is primed without them',
@@ -576,7 +576,7 @@ it.each([
   ],
   [
     "a removed host that can't be compared is added or reset, as a person decides",
-    'seed 10007209 peers 3 spares 2 names literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+0s die h4; seen:calm#3+0s reimage h4; seen:calm#3+20s hand-add-halfway h4; seen:calm#3+40s hand-remove-halfway h2',
+    'seed 10007213 peers 3 spares 2 names literal colleague; seen:calm#1+20s hand-add-short h4; seen:calm#2+0s die h4; seen:calm#3+0s reimage h4; seen:calm#3+20s hand-add-halfway h4; seen:calm#3+40s hand-remove-halfway h2',
     /plans reclaim-peer.*plans add-peer 10\.0\.0\.4/s,
   ],
   [

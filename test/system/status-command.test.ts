@@ -150,10 +150,10 @@ it('takes a host that another console is adding for no unknown peer', async ({ o
   const file = join(folder.path, 'without-spares.json');
   writeFileSync(file, JSON.stringify(config), { mode: 0o600 });
   const status = async () => (await runCli(['status', '--config', file])).stdout;
-  expect(await status()).toMatch(/^demo-healthy: change in progress, add.*; healthy/);
+  expect(await status()).toMatch(/^demo-healthy: change in progress, Add h3.* in maintenance\n/);
   screen.kill();
-  await expect.poll(status).toContain('Unknown peer: h3');
-  expect(await status()).toMatch(/^demo-healthy: unfinished change, add/);
+  await expect.poll(status).toMatch(/^(?:warning|critical): h3 /m);
+  expect(await status()).toMatch(/^demo-healthy: unfinished change, Add/);
 });
 
 it.each([

@@ -218,6 +218,8 @@ export const startLockedChange = async (
   maintenance.subscribe(() => {
     setFastPolling(needsFastPolling(maintenance.snapshot()));
     setReadingsPostponed(isRestarting(maintenance.snapshot()));
+    // As for a colleague, work is planned only while a majority confirms its lock.
+    if (maintenance.snapshot().run.lock.kind === 'suspended') session.setMaintenance('unknown');
   });
   return { ok: true, maintenance } as const;
 };

@@ -1,3 +1,4 @@
+import { withoutMaintenance } from '../../../source/cluster/maintenance.ts';
 import type { Ring } from '../../../source/demo/world/ring.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { formatIpv4 } from '../../../source/host/address.ts';
@@ -63,7 +64,8 @@ export const oneOwner = ({ hosts, world }: Cluster, history: History, log: Log) 
     const { view, inventory } = console.session.snapshot();
     const last = looks.get(console);
     if (last?.view === view) return;
-    const findings = collectFindings(view).filter(({ severity }) => severity !== 'info');
+    // The hosts in maintenance have their own row and note.
+    const findings = collectFindings(withoutMaintenance(view)).filter(({ severity }) => severity !== 'info');
     const known = inventory.hosts.map(({ address }) => addressOf(hosts, address));
     const isHidden = (host: Host) => !known.includes(host.address) && isBackWithoutLink(host, hosts, history);
     const untold = troubles.find(({ isShared, supposed, owners, since }) => {

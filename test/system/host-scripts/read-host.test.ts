@@ -387,7 +387,7 @@ esac`,
         .filter((call) => call !== 'info')
         .sort(),
       // This host has no curl, so weave's own asks for the names and the addresses.
-    ).toEqual(['exec', 'exec', 'inspect', 'ps', 'version']);
+    ).toEqual(['exec', 'exec', 'inspect', 'network', 'ps', 'version']);
   });
 });
 

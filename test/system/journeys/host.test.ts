@@ -202,7 +202,7 @@ it('asks about the unknown host key of a host to add, then opens its plan', asyn
 it('opens the plan for a new host after it has found the peers by one of them', async () => {
   const screen = openScreen(['add', `${spare?.address}`, '--peers', 'web1'], { columns: 120, rows: 30 }, env);
   try {
-    expect(await screen.until(/Add h4/)).toContain('3 of 3 peers linked');
+    expect(await screen.until(/Add h4/)).toContain('3 of 3 linked');
   } finally {
     screen.kill();
   }
