@@ -70,7 +70,7 @@ describe.concurrent.each(shells)('weave prime, by %s', (shell) => {
     expect(primeNotStartedCodes).toContain(7);
   });
 
-  it('does not wait for one that blocks, which goes on without us', async () => {
+  it('does not wait for one that blocks, which goes on without us', async ({ expect }) => {
     const folder = fresh();
     const [go, done] = [join(folder, 'go'), join(folder, 'done')];
     const blocked = await run(

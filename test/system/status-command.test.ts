@@ -152,7 +152,7 @@ it('takes a host that another console is adding for no unknown peer', async ({ o
   const status = async () => (await runCli(['status', '--config', file])).stdout;
   expect(await status()).toMatch(/^demo-healthy: change in progress, Add h3.* in maintenance\n/);
   screen.kill();
-  await expect.poll(status).toMatch(/^(?:warning|critical): h3 /m);
+  await expect.poll(status).toContain('Unknown peer: h3');
   expect(await status()).toMatch(/^demo-healthy: unfinished change, Add/);
 });
 

@@ -116,7 +116,11 @@ export const reclaimDeadPeer = (plan: TargetedInput, isReinstalled = false) => {
       const expulsion = describeExpulsion(saved, id);
       const needsReset = expulsion === undefined && !removalState.read(saved).resetHost;
       // The expulsion ends with commands.
-      const sentences = [needsReset ? reminder : [], describeAftermath(saved, id) ?? [], expulsion ?? []].flat();
+      const sentences = [
+        needsReset ? reminder : [],
+        describeAftermath(saved, id) ?? [],
+        expulsion ?? [],
+      ].flat();
       return sentences.length > 0 ? joinMessages(sentences) : undefined;
     },
   };

@@ -190,7 +190,10 @@ describe('the screens lead to a healthy cluster when', () => {
     });
 
     const members = peers.map(firstAddress);
-    expect(summarizeStatus(await site.complete(site.status()))).toMatchObject({ ...healthy(members), findings });
+    expect(summarizeStatus(await site.complete(site.status()))).toMatchObject({
+      ...healthy(members),
+      findings,
+    });
     for (const n of peers)
       expect(testbed.machine(`h${n}`).files.read(hostPaths.environmentFile)).toContain(
         `PEERS="${members.join(' ')}"\n`,

@@ -130,12 +130,13 @@ export const stoppedPeerGoneFromMesh = (id: HostAddress, others: readonly HostAd
 /** A link waits for its first UDP heartbeat for a second or two. */
 const HEARTBEAT_TIME: Millis = 5_000;
 
-/** Whether a peer that has run for a while has no link but those that still wait for UDP. */
-function lacksUdp(context: CheckContext, id: HostAddress, report: PeerReport): boolean {
-  const { state } = lookUpHost(context, id);
-  const has = (wanted: Connection['state']) => report.connections.some((one) => one.state === wanted);
-  if (!state?.poll || state.poll.at - (state.since ?? 0) < HEARTBEAT_TIME || has('established')) return false;
-  return has('pending') || hasFault(report, 'no-forwarders');
+/** Whether a peer has run for a while, and one end of a link with one of the `others` still waits for UDP. */
+function lacksUdp(context: CheckContext, own: HostReport, others: readonly HostReport[]): boolean {
+  const { state } = lookUpHost(context, own.id);
+  if (!state?.poll || state.poll.at - (state.since ?? 0) < HEARTBEAT_TIME) return false;
+  const waits = (from: PeerReport, to: PeerReport) =>
+    from.connections.some(({ state, peer }) => state === 'pending' && peer?.name === to.name);
+  return others.some(({ report }) => waits(own.report, report) || waits(report, own.report));
 }
 
 /** Checks that the host is linked in both directions with every other peer that is present. */
@@ -148,7 +149,7 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
       );
       if (unlinked.length === 0) return null;
       const notYet = msg`${hostRef(id)} is not linked with ${listHosts(unlinked)} yet.`;
-      if (!lacksUdp(context, id, report)) return notYet;
+      if (!lacksUdp(context, { id, report }, unlinked)) return notYet;
       const ports = udpPorts(findWeavePort(context.view, id, ...others));
       return msg`${notYet} TCP connects, but no UDP arrives. Check that the firewalls pass ${ports} both ways.`;
     }),
