@@ -77,6 +77,21 @@ describe('before a host is added', () => {
       { hosts: { h6: notInspected('h6') } },
     ],
     ['the new host gives neither root nor sudo', 'block root', facts({ root: false, sudo: false })],
+    [
+      'Docker on the new host has kept a network with another subnet',
+      'block old-network',
+      spare({ pluginSubnet: { known: true, value: '10.50.0.0/16' } }),
+    ],
+    [
+      "Docker on the new host has kept a network with the peers' subnet",
+      '',
+      spare({ pluginSubnet: { known: true, value: '10.32.0.0/12' } }),
+    ],
+    [
+      'a folder of the lock on a peer belongs to another account',
+      'block lock-folders',
+      { hosts: { h3: { facts: factsOf('h3', { lockRefusal: { known: true, value: 'foreign-folder' } }) } } },
+    ],
     ['the new host lacks required tools', 'block root', facts({ tools: ['awk'] })],
     [
       'Docker does not answer on the new host',
@@ -438,6 +453,25 @@ describe('PEERS on a member', () => {
 
 describe('the new peer', () => {
   const launched = worldAt('18-golden-add/3-after-launch', six);
+
+  it.each([
+    ['a link that still waits for UDP', 'pending', /TCP connects, but no UDP arrives.* 6783-6784\/udp/],
+    ['a link that has failed', 'failed', /is not linked with \S+ yet\.$/],
+  ] as const)('names %s', (_, state, text) => {
+    const waiting = launched(
+      weave({
+        h3: (report) => ({
+          ...report,
+          connections: report.connections.map((row) =>
+            row.peer?.nickname === 'h6' ? { ...row, state } : row,
+          ),
+        }),
+      }),
+    );
+    const joined = stepOf(add, 'launch', saved).postconditions.find(({ id }) => id === 'joined');
+    expect(textOf(joined?.run({ ...waiting, saved }).because ?? '')).toMatch(text);
+  });
+
   it.each<[string, string, Changes]>([
     ['all links are up', '', {}],
     ['the new peer does not see an old one', 'block joined', weave({ h6: blindTo('h2') })],

@@ -42,7 +42,7 @@ type Site = {
 
 const add = changeOf('add-peer', five, 'h6');
 const healthy = worldAt('18-golden-add/0-before');
-const contextOf = ({ h6, start, h1 }: Site) => {
+const contextOf = ({ h6, start, h1, isBroken }: Site & { readonly isBroken?: boolean }) => {
   const upgrade = { ...complete, ...h6 };
   const version = upgrade.scripts.installed?.version;
   const scriptVersion = version ? knownFact(version) : ({ known: false, because: 'it is missing' } as const);
@@ -55,6 +55,9 @@ const contextOf = ({ h6, start, h1 }: Site) => {
         scriptVersion,
         upgrade: knownFact(upgrade),
         ...startFacts({ missingScript, ...start }),
+        ...(isBroken && {
+          trial: knownFact({ kind: 'failed', subcommand: 'docker-bridge-ip', error: 'Permission denied' }),
+        }),
       }),
     },
   });
@@ -124,6 +127,14 @@ it.each<[string, Site, string]>([
   ],
 ])('checks the host as it will be: %s', (_, site, expected) => {
   expect(issues(add, 'preflight', contextOf(site))).toBe(expected);
+});
+
+it.each([
+  ['is replaced', { installed: patched }, false],
+  ['stays', { installed: usual }, true],
+])('a failed trial of a script that %s blocks: %j %s', (_, scripts, blocks) => {
+  const context = contextOf({ h6: { scripts }, isBroken: true });
+  expect(issues(add, 'preflight', context).includes('block trial')).toBe(blocks);
 });
 
 it('installs no script that only a lock record names', () => {
