@@ -21,13 +21,11 @@ const isPending = (host: HostState): boolean => !wasRead({ host }) || loginWaits
 const canLogInAt = (word: string): boolean =>
   /^[\w:][\w.:-]*$/.test(word) && !isMalformedEntry(word) && !isLoopback(word);
 
-const isUnknown = ({ identities }: Pick<ClusterView, 'identities'>, word: string): boolean =>
+const isUnknown = ({ identities }: ClusterView, word: string): boolean =>
   identities.byEntry(word).kind === 'unknown' && canLogInAt(word);
 
 /** Returns the unknown entries that most members list. One that fewer list is a mistake of theirs, unless it is linked. */
-export function unknownEntries(
-  view: Pick<ClusterView, 'identities'> & { readonly peers: readonly { readonly host: HostState }[] },
-): readonly string[] {
+function unknownEntries(view: ClusterView): readonly string[] {
   const members = view.peers.map(({ host }) => host);
   const running = members.filter((host) => currentReport(host) !== null || isPending(host));
   // A peer that is stopped may have missed a change.

@@ -5,11 +5,11 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { unknownEntries } from '../../cluster/members/find-hosts.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { isRemovedAddress } from '../../cluster/members/queries.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
 import { stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
+import { hostPart } from '../../host/address.ts';
 import { isReset } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -125,15 +125,17 @@ type UnknownPeer = ReturnType<typeof findUnknownPeers>[number];
 /** Returns the peers in the mesh that the console can't log in to, and that no other finding covers. */
 const findUnexplainedPeers = (context: FindingContext) => {
   const { removed, peers, spares, change, identities } = context;
-  const entries = unknownEntries(context);
+  const entries = identities.entries().map(hostPart);
   const isExplained = (unknown: UnknownPeer): boolean => {
     const { name, nickname, address } = unknown;
     const isBeingAdded = addedHosts(change).some((id) => id === address || id === nickname);
     if (isBeingAdded) return true;
     const hasMoved = findMoves(context).some((move) => move.name === name);
     if (hasMoved) return true;
-    // One that most members list is about to get its row.
-    const isInPeers = entries.includes(address ?? '') || entries.includes(nickname);
+    // One that is in PEERS gets a row, or a finding about the lists. A removed one must be named as that.
+    const isInPeers =
+      !isRemovedAddress(context.roster.decisions, address ?? '') &&
+      [address ?? '', nickname].some((word) => entries.includes(word) && identities.hostOf(word) === null);
     // A host without weave's data only shares the name of a peer that is linked from another address.
     const isNamesake = (id: string) =>
       address !== null &&

@@ -27,7 +27,7 @@ export function otherReadersOf(facts: HostFacts, file: FileState): OtherReaders 
   );
   if (units.length > 0) return { kind: 'units', units: [...new Set(units)] };
   const isUsed = usedVariables(analyzeStartup(facts).directives);
-  const isForWeave = isWeaveFile(file.path) || Object.keys(file.settings).every(isUsed);
+  const isForWeave = [file.name, file.path].some(isWeaveFile) || Object.keys(file.settings).every(isUsed);
   return isForWeave ? null : { kind: 'programs' };
 }
 

@@ -74,8 +74,17 @@ it('keeps odd names as text in labels, and each series once', () => {
   expect(all.join('')).not.toMatch(/\p{C}/u);
 });
 
+function inMaintenance(): Model {
+  const model = models.healthy();
+  const since = '2027-01-01T10:02:00.000Z';
+  const work = { id: 'r1', title: 'Restart', position: '', who: 'anna', reason: '', since, edits: false };
+  return { ...model, view: { ...model.view, maintenance: { ...work, hosts: 'all' } } };
+}
+
 it('is accepted by promtool, with every metric in use', needs('promtool'), () => {
-  const usual = Object.entries({ ...models, cutOff }).map(([name, model]) => measured(name, model()));
+  const usual = Object.entries({ ...models, cutOff, inMaintenance }).map(([name, model]) =>
+    measured(name, model()),
+  );
   const lines = formatMetrics([...usual, ...odd]);
   expect(lines.filter((line) => line.startsWith('# TYPE'))).toHaveLength(metrics.length);
   const checked = spawnSync('promtool', ['check', 'metrics'], {
