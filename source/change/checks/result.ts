@@ -67,6 +67,8 @@ export type CheckResult = {
    * not shown.
    */
   readonly isWrongChange?: true;
+  /** Set if a step that goes well doesn't have this result even for a while, so that a wait for it is not calm. */
+  readonly isUnusual?: true;
   /** Set if the result is unknown only because the host has not been read yet. */
   readonly unread?: true;
   /** The hosts whose silence is the only cause of this result. A change that goes on without them ignores it. */

@@ -288,6 +288,7 @@ export const verifyingWait = (run: Run, step: Step, phase: PhaseOf<'verifying'>,
   // `help` is what the operator must do before the result can come.
   const { help = null, waitsFor = [] } = progress ?? {};
   const peerToStart = isOnlyWatching(run) ? help?.start : undefined;
+  const isUnusual = hasCommandFailed(phase) || phase.checks.some((check) => check.isUnusual);
   const usualTime = heldSince === null ? USUAL_TIME : Number.POSITIVE_INFINITY;
   return {
     title: 'verifying',
@@ -298,7 +299,7 @@ export const verifyingWait = (run: Run, step: Step, phase: PhaseOf<'verifying'>,
     seen: [...resultLines(run, step, phase, now), ...waitsFor.map((text) => indentedLine(text))],
     obstacles: help ? [helpObstacle(help, Boolean(peerToStart))] : [],
     outlook: help ? '' : verifyingOutlook(run, step, now - since >= usualTime),
-    usualTime: hasCommandFailed(phase) || step.action.kind === 'human' ? 0 : usualTime,
+    usualTime: isUnusual || step.action.kind === 'human' ? 0 : usualTime,
     actions: verifyingActions(run, step, help, peerToStart),
   };
 };

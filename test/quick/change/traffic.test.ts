@@ -15,7 +15,7 @@ import type { Container, HostContainers } from '../../../source/host/containers.
 import { container, containersOf, failing, trafficTestOf } from '../../support/cluster/containers.ts';
 import { host, stepOf } from '../../support/cluster/world.ts';
 import { plainLines } from '../../support/plans/messages.ts';
-import { changeOf, five, maintenanceOf, worldAt } from '../../support/plans/steps.ts';
+import { changeOf, five, maintenanceOf, six, worldAt } from '../../support/plans/steps.ts';
 import { recordedWorld } from '../../support/setups/recordings.ts';
 
 const healthy = worldAt('18-golden-add/0-before');
@@ -163,6 +163,18 @@ describe('traffic', () => {
       gaps: [],
       unproved: test === fine ? [] : [expect.any(String)],
     });
+  });
+
+  it('is not all that counts on a new host, whose container may be off the new bridge', () => {
+    const stray = container('p6', { method: 'plugin', brokenLink: { name: 'vethwl1', fault: 'off-bridge' } });
+    const joined = worldAt(
+      '19-golden-remove/1-before',
+      six,
+    )({ hosts: { h6: { containers: containersOf([stray]) } } });
+    const saved = stepOf(changeOf('add-peer', five, 'h6'), 'summary').saveState?.(tested(fine, {}, joined));
+    expect(endState.read(saved ?? {}).lostContainers?.join('\n')).toMatch(
+      /^p6 on \S+ is cut off from weave\. To mend that, run there:\s+docker restart p6$/,
+    );
   });
 
   it('is not proved by a test that passes during an address conflict', () => {

@@ -151,7 +151,8 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
       const notYet = msg`${hostRef(id)} is not linked with ${listHosts(unlinked)} yet.`;
       if (!lacksUdp(context, { id, report }, unlinked)) return notYet;
       const ports = udpPorts(findWeavePort(context.view, id, ...others));
-      return msg`${notYet} TCP connects, but no UDP arrives. Check that the firewalls pass ${ports} both ways.`;
+      const because = msg`${notYet} TCP connects, but no UDP arrives. Check that the firewalls pass ${ports} both ways.`;
+      return { ...block(because), isUnusual: true };
     }),
   );
 };

@@ -469,7 +469,9 @@ describe('the new peer', () => {
       }),
     );
     const joined = stepOf(add, 'launch', saved).postconditions.find(({ id }) => id === 'joined');
-    expect(textOf(joined?.run({ ...waiting, saved }).because ?? '')).toMatch(text);
+    const result = joined?.run({ ...waiting, saved });
+    expect(textOf(result?.because ?? '')).toMatch(text);
+    expect(result?.isUnusual ?? false).toBe(state === 'pending');
   });
 
   it.each<[string, string, Changes]>([
