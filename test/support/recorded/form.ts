@@ -49,7 +49,7 @@ const linesOf = (text: string): string[] => {
 /** Returns an answer of the probe without the lines of these fields. */
 export const withoutFields = (answer: Result, fields: readonly string[]): Result => ({
   ...answer,
-  stdout: answer.stdout.replace(/^[=!] (\S+).*\n/gm, (line, field: string) =>
+  stdout: answer.stdout.replace(/^[=!] (?:stamp )?([^\s:]+).*\n/gm, (line, field: string) =>
     fields.includes(field) ? '' : line,
   ),
 });

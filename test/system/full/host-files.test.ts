@@ -70,7 +70,7 @@ describe('the password', () => {
       `644 ${FILE}`,
     ]);
     chmodSync(files.path(FILE), 0o600);
-    expect(await notes()).toEqual([]);
+    expect(await notes()).toEqual([expect.stringMatching(/^password-outside /)]);
   });
 
   it('is a warning of a removal if the unit reads it from a file by itself', async () => {

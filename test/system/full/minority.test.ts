@@ -102,7 +102,7 @@ describe('two peers, one of them dead', () => {
     ]);
     expect(host).toMatchObject({ weaver: null, volume: null, bridge: null });
     expect(folderOn(site, h2, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);
-    expect(fileOn(site, h2, 'etc/sysconfig/weave')).toBe(null);
+    expect(fileOn(site, h2, 'etc/sysconfig/weave')).toBe('CHECKPOINT_DISABLE=1\n');
     expect(fileOn(site, h1, 'var/lib/weave-console/reclaimed') ?? '').toBe('');
     expect(testbed.world.weavers().map(({ known }) => known.size)).toEqual([0]);
   });
