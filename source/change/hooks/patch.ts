@@ -73,7 +73,7 @@ function patchStep(turn: Turn, manual: Step, id: HostAddress, change: ChangeScop
   };
   const failFastReason = (context: CheckContext, since: Millis) => {
     const end = areRead(context, [id], since) ? describeEnd(context, id, change.id) : null;
-    return end && msg`${end} Nothing is rebooted, and no other host is touched.`;
+    return end && msg`${end} Weave stays stopped there, nothing is rebooted, and no other host is touched.`;
   };
   return step({
     id: manual.id.replace(WORK_STEP_ID, 'patch'),
@@ -107,7 +107,7 @@ function patchStep(turn: Turn, manual: Step, id: HostAddress, change: ChangeScop
             : null,
       }),
     }),
-    undo: undoByHand(msg`The console can't undo an update. Use the package manager of ${hostRef(id)}.`),
+    undo: undoByHand(msg`Take the update back with the package manager of ${hostRef(id)}.`),
     saveState: (context) => {
       const run = lastRun(context, id, change.id);
       if (!run?.result?.hasPassed) return noteWork(context, id, { work: run ? 'failed' : 'none' });
@@ -128,7 +128,9 @@ function rebootStep(manual: Step, id: HostAddress): Step {
   };
   const command = (context: CheckContext) => {
     const isDue = workOn(context.saved, id) !== undefined;
-    return { ...rebootCommand(), ...(!isDue && { does, brief: { does } }) };
+    // A line of a plan may be pasted, so it has the condition, too.
+    const says = `[ ! -e ${REBOOT_REQUIRED} ] || systemctl reboot`;
+    return { ...rebootCommand(), ...(!isDue && { says, brief: { does } }) };
   };
   return {
     ...manual,
@@ -168,6 +170,7 @@ export function withPatchHook(turn: Turn, change: ChangeScope): Turn {
   return {
     ...patched,
     work: [patch, inGroup(rebootStep(manual, id))],
-    start: inGroup({ ...start, hasOwnTitle: true }),
+    // The start ends the turn, and is no change to take back.
+    start: inGroup({ ...start, hasOwnTitle: true, undo: nothingToUndo() }),
   };
 }

@@ -284,7 +284,10 @@ export function retireFilesSteps(plan: Retirement, saved: SavedState): readonly 
       on: id,
       optional: msg`only if the disk of ${hostRef(id)} will be wiped`,
       preconditions: canRunAsRoot(id).map(readsOnlyFiles),
-      undo: undoByHand(msg`Add ${hostRef(id)} again, which copies them from a peer.`),
+      undo:
+        membersOf(plan).length > 0
+          ? undoByHand(msg`Add ${hostRef(id)} again, which copies them from a peer.`)
+          : undoByHand('Create a new cluster, which writes them anew.'),
       ...fields,
     });
   const edits = editsOf(plan);

@@ -10,6 +10,7 @@ import { locateHosts } from '../identity/locate-hosts.ts';
 import { listedEntries, listedMembers } from './listed-members.ts';
 import { describeListedPeers, describeWayIn } from './listed-peers.ts';
 import { findMoves } from './moves.ts';
+import { lockMembers } from './queries.ts';
 
 // The cluster says who is in it. This file finds the hosts that a view lacks, so that every member gets a row, however
 // few of them a person has named.
@@ -70,12 +71,21 @@ function chooseWayIn({ peers }: ClusterView): HostState | undefined {
     .toSorted((a, b) => cost(a) - cost(b))[0];
 }
 
+/** Whether the view has a majority of the lock's hosts. Without that, it would never learn that a change has ended. */
+function canReadLock(view: ClusterView): boolean {
+  const voters = lockMembers(view);
+  return (
+    2 * voters.filter((id) => view.identities.hostOf(id) !== null).length > voters.length ||
+    voters.length === 0
+  );
+}
+
 /** Finds the peers that are no host of the view: those that most members list, or else those that are linked. */
 export function findUnwatchedPeers(
   view: ClusterView,
 ): { readonly peers: readonly ListedPeer[]; readonly wayIn: WayIn } | null {
   // A change brings its own hosts, perhaps under other names. A cluster that is still to be created has no members.
-  if (view.change || view.isFresh) return null;
+  if ((view.change && canReadLock(view)) || view.isFresh) return null;
   if (view.awaitsRecords || !mayLackHosts(view) || awaitsIdentities(view)) return null;
   const source = chooseWayIn(view);
   const listed = source && listedMembers(source);

@@ -103,3 +103,24 @@ describe('a change takes its hosts from the lock record', () => {
     expect([last.run.procedure.hosts.map(({ address }) => address), how]).toEqual([ALL, 'finished']);
   });
 });
+
+it('a console that is open on one host finds the others after a colleague has created the cluster', async () => {
+  const site = await openSite({ scenario: 'fresh-hosts', peers: 2 });
+  const ben = openConsole('ben', { configured: addresses('h1') });
+  const watch = () =>
+    void ben.session
+      .readAgain(addresses('h1'))
+      .then(ben.service.lock)
+      .then(() => site.world.after(500, watch));
+  watch();
+  const anna = openConsole('anna');
+  const begun = await anna.service.begin(
+    await withGoal(anna.service, { kind: 'bootstrap', target: null, reason: '' }),
+  );
+  if (!begun.ok) throw new Error(begun.why);
+  await eventually(() => expect(ben.session.snapshot().view.change?.kind).toBe('bootstrap'));
+  expect((await drive(begun.maintenance, { expects: ['*'] })).how).toBe('finished');
+  await eventually(async () =>
+    expect([rowsOf(ben.session), (await ben.service.lock()).kind]).toEqual([addresses('h1 h2'), 'free']),
+  );
+});
