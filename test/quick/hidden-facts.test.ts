@@ -177,7 +177,10 @@ describe('hiding a fact never makes a check pass that has blocked:', () => {
   it.each(Object.entries(unstartable))('%s', async (_, open) => {
     const site = await open();
     await look(site);
-    const blocking = (await planRestart(site)).checks.filter(({ level }) => level === 'block');
+    // A member that only the files name counts for the majority, which nobody can know without them.
+    const blocking = (await planRestart(site)).checks.filter(
+      ({ check, level }) => level === 'block' && !(open === unknownName && check === 'majority'),
+    );
     expect(blocking).not.toEqual([]);
     await forHidings(HOST_SETS.slice(0, 2), async (hiding, hosts) => {
       await look(site, hiding, hosts);

@@ -98,6 +98,7 @@ describe('set', () => {
     const change = await begin(openConsole(), request('restart-all'));
     await confirm(change, `stop:${h1}`, { group: true });
     await confirm(change, `stop:${h2}`, { rest: true });
+    await waitUntil(change, () => change.snapshot().run.sent.has(`stop:${h2}`) || null);
     const { path } = site.demo.testbed.machine('h2').host;
     path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
     await waitUntil(

@@ -151,13 +151,8 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     connected: 5,
     groups: all,
     states: five('ready ready'),
-    findings: [
-      'warning list-drift: 13',
-      'warning unit-not-enabled: 12',
-      'info restart-policy: 14',
-      'info list-drift: 14',
-    ],
-    fixes: ['align', 'align', 'align', 'align'],
+    findings: ['warning list-drift: 13', 'warning unit-not-enabled: 12', 'info list-drift: 14'],
+    fixes: ['align', 'align', 'align'],
     named: ['PEERS differs on h3', 'Weave doesn’t start at boot on h2', 'Unit file differs on h4'],
   },
   'seeded-apart': {

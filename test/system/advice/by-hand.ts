@@ -138,7 +138,7 @@ export const byHand: readonly Work[] = [
   { name: 'test again', says: /^Test again: /, work: (site) => site.testTraffic() },
   {
     name: 'wait for the change',
-    says: /^Wait until the change is finished/,
+    says: /^(?:Wait until the change is finished|This is planned work)/,
     work: ({ clock }) => clock.sleep(120_000),
   },
   {

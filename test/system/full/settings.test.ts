@@ -98,6 +98,7 @@ describe('password', () => {
     const change = await begin(openConsole(), request('password'));
     await confirm(change, `password:${h1}`, { group: true });
     await confirm(change, 'restart');
+    await waitUntil(change, () => change.snapshot().run.sent.has('restart') || null);
     await waitUntil(change, () => canRollBack(change.snapshot().run) || null);
     Object.assign(site.demo.testbed.machine('h2'), { wasBare: true }).images.clear();
     const newFiles = files(site);
