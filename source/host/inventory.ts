@@ -180,11 +180,13 @@ export type HostConfig = {
 export const loginName = ({ host, ssh }: Pick<HostConfig, 'host' | 'ssh'>): string => ssh?.name ?? host;
 
 /**
- * Whether a host has got other login settings: ssh_config has answered at last, or a person has named another user.
- * Earlier results for the host are then out of date.
+ * Whether a host has got other login settings: ssh_config has answered at last, a person has named another user, or
+ * the config's own take the place of those of a found host. Earlier results for the host are then out of date.
  */
 export const isNewlyResolved = (before: HostConfig, now: HostConfig): boolean =>
-  (before.unresolved !== undefined && before !== now) || before.user !== now.user;
+  (before.unresolved !== undefined && before !== now) ||
+  before.user !== now.user ||
+  before.isFound !== now.isFound;
 
 /** The old and the new IP address of a host. */
 export type AddressChange = { readonly from: string; readonly to: string };

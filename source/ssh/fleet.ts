@@ -41,7 +41,7 @@ export interface Fleet {
   /** Returns read-only access to a host. Throws if the host is not known. */
   peer(id: HostAddress): PeerLink;
   /**
-   * Like `peer`, but registers a host that is not known yet. A known host gets a new connection if its user has
+   * Like `peer`, but registers a host that is not known yet. A known host gets a new connection if its user or port has
    * changed, or if it was registered before ssh_config had said how to reach it.
    */
   reach(peer: HostConfig): PeerLink;
@@ -130,7 +130,8 @@ export const createFleet = (
   };
   const initialHosts = inventory.hosts.map((peer) => ({ address: peer.address, access: connectTo(peer) }));
   const hosts = new Map(initialHosts.map(({ address, access }) => [address, access]));
-  const userByAddress = new Map(inventory.hosts.map(({ address, user }) => [address, user]));
+  const loginOf = ({ user, port }: HostConfig) => `${user} ${port}`;
+  const loginByAddress = new Map(inventory.hosts.map((peer) => [peer.address, loginOf(peer)]));
 
   /** Reuses the connection of an inventory host with the same SSH destination, or else creates one. */
   const accessForNewAddress = (peer: HostConfig): HostAccess => {
@@ -146,15 +147,14 @@ export const createFleet = (
   return {
     peer: (id) => requireHost(id).link,
     reach: (peer) => {
-      const isUnresolved = hosts.get(peer.address)?.where === null;
-      if (isUnresolved) hosts.set(peer.address, connectTo(peer));
-      // A person may name a new host again, with another user.
-      const previousUser = userByAddress.get(peer.address);
-      if (previousUser !== undefined && previousUser !== peer.user) {
+      // A person may name a new host again with another user, and a moved host brings its own login.
+      const previousLogin = loginByAddress.get(peer.address) ?? loginOf(peer);
+      if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
+      else if (previousLogin !== loginOf(peer)) {
         void hosts.get(peer.address)?.close();
         hosts.set(peer.address, connectTo(peer));
       }
-      userByAddress.set(peer.address, peer.user);
+      loginByAddress.set(peer.address, loginOf(peer));
       const host = hosts.get(peer.address) ?? accessForNewAddress(peer);
       hosts.set(peer.address, host);
       return host.link;

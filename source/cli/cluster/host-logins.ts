@@ -19,6 +19,14 @@ import { type Discovery, type PlannedHost, planLogins } from './discovery.ts';
 /** The reader of ssh_config. It is shared, so that each host is looked up only once. */
 export const sshConfig = createSshConfig();
 
+/** Makes the last jump host, which is a peer, use the known_hosts files of its cluster. */
+const throughPeer = (login: HostConfig): HostConfig => ({
+  ...login,
+  jump: login.jump.map((hop, at, all) =>
+    at === all.length - 1 ? { ...hop, knownHosts: login.knownHosts } : hop,
+  ),
+});
+
 /** Returns the settings of planned hosts and of their routes. `cluster` has the settings that they share. */
 export const resolvePlanned = (
   cluster: ClusterConfig,
@@ -34,10 +42,10 @@ export const resolvePlanned = (
   const resolveHost = async ({ entry, routes }: PlannedHost): Promise<HostConfig> => {
     const host = await resolveEntry(entry);
     if (routes === undefined) return host;
-    const resolved = routes.map(async ({ entry: routeEntry, ...route }) => ({
-      ...route,
-      login: await resolveEntry(routeEntry),
-    }));
+    const resolved = routes.map(async ({ entry: routeEntry, ...route }) => {
+      const login = await resolveEntry(routeEntry);
+      return { ...route, login: route.kind === 'jump' && cluster.knownHosts ? throughPeer(login) : login };
+    });
     return { ...host, routes: await Promise.all(resolved) };
   };
   return Promise.all(planned.map(resolveHost));

@@ -31,8 +31,10 @@ export const withAddressChange = async (
 ): Promise<Inventory> => {
   if (inventory.hosts.every(({ address }) => address !== change.from)) return inventory;
   const moved = await resolveMovedHost?.(change);
+  // If PEERS has the new address already, a host was found there, but without the settings that the config has for it.
+  const isConfigured = inventory.hosts.some(({ address, isFound }) => address === change.from && !isFound);
   const hosts = afterAddressChange<HostConfig>(
-    inventory.hosts,
+    inventory.hosts.filter(({ address, isFound }) => !(isConfigured && isFound && address === change.to)),
     change,
     (old) => moved ?? withNewAddress(old, change),
   );

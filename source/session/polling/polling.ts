@@ -131,7 +131,7 @@ export const startPolling = (
   ): void => {
     for (const id of ids) watched.get(id)?.poll();
   };
-  /** Watches exactly these hosts from now on. A host starts anew once its ssh_config is read, or with a new user. */
+  /** Watches exactly these hosts from now on. A host starts anew once its ssh_config is read, or with a new login. */
   const setHosts = (wanted: readonly HostConfig[]): void => {
     const peers = new Map(wanted.map((peer) => [peer.address, peer]));
     for (const [id, host] of watched) {
