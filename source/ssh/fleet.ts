@@ -1,5 +1,5 @@
 import { createQueue, createQueues } from '../base/queue.ts';
-import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
+import { type HostAddress, type HostConfig, type Inventory, isNewlyResolved } from '../host/inventory.ts';
 import type { ChangingShell, PeerLink, RetryOptions } from '../ports.ts';
 import { type ConnectionParts, createConnection } from './connection.ts';
 import type { Connection, LoginMemory } from './connection-types.ts';
@@ -41,8 +41,8 @@ export interface Fleet {
   /** Returns read-only access to a host. Throws if the host is not known. */
   peer(id: HostAddress): PeerLink;
   /**
-   * Like `peer`, but registers a host that is not known yet. A known host gets a new connection if its user or port has
-   * changed, or if it was registered before ssh_config had said how to reach it.
+   * Like `peer`, but registers a host that is not known yet. A known host gets a new connection if it has other login
+   * settings now.
    */
   reach(peer: HostConfig): PeerLink;
   /** Returns the shell for commands that change a host. A read-only session must not get it. */
@@ -130,8 +130,7 @@ export const createFleet = (
   };
   const initialHosts = inventory.hosts.map((peer) => ({ address: peer.address, access: connectTo(peer) }));
   const hosts = new Map(initialHosts.map(({ address, access }) => [address, access]));
-  const loginOf = ({ user, port }: HostConfig) => `${user} ${port}`;
-  const loginByAddress = new Map(inventory.hosts.map((peer) => [peer.address, loginOf(peer)]));
+  const configs = new Map(inventory.hosts.map((peer) => [peer.address, peer]));
 
   /** Reuses the connection of an inventory host with the same SSH destination, or else creates one. */
   const accessForNewAddress = (peer: HostConfig): HostAccess => {
@@ -147,14 +146,12 @@ export const createFleet = (
   return {
     peer: (id) => requireHost(id).link,
     reach: (peer) => {
-      // A person may name a new host again with another user, and a moved host brings its own login.
-      const previousLogin = loginByAddress.get(peer.address) ?? loginOf(peer);
-      if (hosts.get(peer.address)?.where === null) hosts.set(peer.address, connectTo(peer));
-      else if (previousLogin !== loginOf(peer)) {
-        void hosts.get(peer.address)?.close();
+      const [before, old] = [configs.get(peer.address), hosts.get(peer.address)];
+      if (before && old && isNewlyResolved(before, peer)) {
         hosts.set(peer.address, connectTo(peer));
+        if (![...hosts.values()].includes(old)) void old.close();
       }
-      loginByAddress.set(peer.address, loginOf(peer));
+      configs.set(peer.address, peer);
       const host = hosts.get(peer.address) ?? accessForNewAddress(peer);
       hosts.set(peer.address, host);
       return host.link;

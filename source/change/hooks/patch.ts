@@ -42,7 +42,8 @@ const hasPassed = (context: CheckContext, id: HostAddress, change: string): bool
 /** Says why the hook will not pass any more; null while it runs, or if it has passed. */
 function describeEnd(context: CheckContext, id: HostAddress, change: string): Message | null {
   const run = lastRun(context, id, change);
-  if (run?.result) return run.result.hasPassed ? null : describeFailure(id, run.result);
+  if (run?.result?.hasPassed) return null;
+  if (run?.result) return msg`${describeFailure(id, run.result)} Weave was not started again there.`;
   // The probe looks at the flock before the file, so a hook that ends in between is not taken for a lost one.
   if (!run || knownValue(lookUpHost(context, id).facts?.running) !== false) return null;
   return msg`The hook patch on ${hostRef(id)} has ended without a result, as after a power cut or a reboot of its own. The update may be half done.`;
@@ -73,7 +74,7 @@ function patchStep(turn: Turn, manual: Step, id: HostAddress, change: ChangeScop
   };
   const failFastReason = (context: CheckContext, since: Millis) => {
     const end = areRead(context, [id], since) ? describeEnd(context, id, change.id) : null;
-    return end && msg`${end} Weave stays stopped there, nothing is rebooted, and no other host is touched.`;
+    return end && msg`${end} Nothing is rebooted, and no other host is touched.`;
   };
   return step({
     id: manual.id.replace(WORK_STEP_ID, 'patch'),

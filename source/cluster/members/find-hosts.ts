@@ -1,4 +1,5 @@
 import { MAX_PEER_ROWS } from '../../base/limits.ts';
+import { majorityOf } from '../../base/majority.ts';
 import { hostPart, isIp, isLoopback, isMalformedEntry } from '../../host/address.ts';
 import { currentReport, type HostState, loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress, ListedPeer, WayIn } from '../../host/inventory.ts';
@@ -37,7 +38,7 @@ function unknownEntries(view: ClusterView): readonly string[] {
   for (const host of voters.filter((voter) => !isPending(voter)))
     for (const entry of new Set(listedEntries(host))) votes.set(entry, (votes.get(entry) ?? 0) + 1);
   return [...votes].flatMap(([entry, count]) =>
-    2 * count > voters.length && isUnknown(view, entry) ? entry : [],
+    count >= majorityOf(voters.length) && isUnknown(view, entry) ? entry : [],
   );
 }
 
@@ -74,10 +75,8 @@ function chooseWayIn({ peers }: ClusterView): HostState | undefined {
 /** Whether the view has a majority of the lock's hosts. Without that, it would never learn that a change has ended. */
 function canReadLock(view: ClusterView): boolean {
   const voters = lockMembers(view);
-  return (
-    2 * voters.filter((id) => view.identities.hostOf(id) !== null).length > voters.length ||
-    voters.length === 0
-  );
+  const known = voters.filter((id) => view.identities.hostOf(id) !== null);
+  return voters.length === 0 || known.length >= majorityOf(voters.length);
 }
 
 /** Finds the peers that are no host of the view: those that most members list, or else those that are linked. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { describeChange } from '../../../source/change/describe/describe.ts';
+import { stepCommand } from '../../../source/change/engine/preconditions.ts';
 import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import { runWorkload } from '../../../source/demo/workload.ts';
@@ -94,6 +95,14 @@ it('patches five hosts on two answers, and reboots those that ask for it', async
     await expect(text).toMatchFileSnapshot(`../../golden/screens/patch-hook-${name}-80x24.txt`);
 });
 
+it('gives a reboot that is not due yet as a line that can be pasted', async () => {
+  const { run, steps } = (await patchDay()).change.snapshot();
+  const reboot = steps.find(({ stage }) => stage === 'reboot');
+  expect(reboot && run.context && stepCommand(reboot, run.context)?.says).toBe(
+    '[ ! -e /run/reboot-required ] || systemctl reboot',
+  );
+});
+
 /** Lets the hook of h2 fail after all hosts were confirmed. */
 async function failedOnSecondHost() {
   const day = await patchDay();
@@ -108,7 +117,9 @@ async function failedOnSecondHost() {
 
 it('stops at a hook that fails, with the host drained and not rebooted, and runs it again only when told to', async () => {
   const { change, second, runs, reboots, reaches } = await failedOnSecondHost();
-  expect(panelOf(change)).toMatch(/exit code 100\..*\/var\/lib\/weave-console\/patch\.log/);
+  expect(panelOf(change)).toMatch(
+    /exit code 100\..*\/var\/lib\/weave-console\/patch\.log.*Weave was not started again/,
+  );
   expect([runs(), reboots(), hookState(second).calls.at(-1)?.name]).toEqual([[1, 1, 0], [0, 0, 0], 'patch']);
 
   installHook(second, 'patch');
@@ -174,6 +185,8 @@ it('takes a power cut during the hook for no result', async () => {
   await site.demo.faults.run('reboot h1');
   await reaches(`patch:${h1} failed`);
   expect([runs(), panelOf(change)]).toEqual([[1, 0, 0], expect.stringContaining('may be half done')]);
+  // The boot may have started it.
+  expect(panelOf(change)).not.toContain('not started');
 });
 
 it('does not reboot a host on which the update has left weave unable to start', async () => {

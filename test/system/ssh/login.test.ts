@@ -126,6 +126,15 @@ describe('without a person, a login', () => {
     expect(await says(fleet, found)).toBe('hello');
     expect(host.logins()).toBe(1);
   });
+
+  it("is made anew when the config's key takes the place of that of a found host", async () => {
+    const peer = peerBehind(await server());
+    const found = { ...peer, identity: [], isFound: true } as const;
+    const fleet = fleetTo([found]);
+    expect(await says(fleet, found)).not.toBe('hello');
+    fleet.reach(peer);
+    expect(await says(fleet, peer)).toBe('hello');
+  });
 });
 
 describe('with a person, a login', () => {
