@@ -44,6 +44,24 @@ it.each([1, 3, 5])('create ends with %i hosts whose units wait for the quorum', 
   expect((times.at(-1) ?? 0) - (times[0] ?? 0)).toBeLessThan(20_000);
 });
 
+it.each([
+  ['first', 0],
+  ['second', 1],
+  ['last', 2],
+])('create ends if a container on the %s of three hosts asks for an address', async (_, index) => {
+  const { hosts, status } = await openSite({ scenario: 'fresh-hosts', peers: 3 });
+  for (const { machine } of hosts.slice(index, index + 1)) {
+    const start = machine.start.bind(machine);
+    machine.start = async () => {
+      const hasStarted = await start();
+      void call(machine, 'weave', 'prime');
+      return hasStarted;
+    };
+  }
+  await drive(await create(), careless);
+  expect((await status()).code).toBe(0);
+});
+
 it('create says for whom the units wait', async () => {
   const { hosts, world } = await openSite({ scenario: 'fresh-hosts', peers: 2 });
   for (const { machine } of hosts) primeAtStart(machine, () => world.cut(['h1'], ['h2']));

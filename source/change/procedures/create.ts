@@ -10,8 +10,7 @@ import { clusterSettled } from '../checks/addresses/addresses.ts';
 import {
   enoughPeersForQuorum,
   everyAddressOwned,
-  noPeerPrimed,
-  noRingYet,
+  noOtherRing,
   peersKnowOwnAddress,
   startedWithAllPeers,
 } from '../checks/addresses/prime.ts';
@@ -220,7 +219,7 @@ const firstPrimeStep = (host: HostConfig, ids: readonly HostAddress[]): Step =>
   primeStep(host, ids, {
     preconditions: [
       weaveAnswers(host.address),
-      noRingYet(ids),
+      noOtherRing(ids),
       startedWithAllPeers(ids),
       allPeersAnswer(ids),
       majorityLinked(ids, host.address),
@@ -264,12 +263,12 @@ const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => 
       unitReadsPeerList(id),
       ...willStillStart(id),
       hasNoOldWeaveData(id),
-      noRingYet(ids),
+      noOtherRing(ids),
     ],
     postconditions: [startsOrAwaitsQuorum(id), weaveAnswers(id)],
     // The start may go on after its command, and may pull images.
     wait: { ...start.wait, timeout: 300_000 },
-    saveState: (context) => capturePriming(context, id, ids),
+    saveState: (context) => capturePriming(context, ids),
     undo: undoByHand(
       msg`On ${hostRef(id)}: ${shellRef(`systemctl disable --now ${unitName(host.unit)}`)}, then ${shellRef(typedWeave(host, 'reset', '--force'))}.`,
     ),
@@ -299,8 +298,7 @@ const waitForLinksStep = (
       ),
       allPeersAnswer(ids),
       startedWithAllPeers(ids),
-      noRingYet(ids),
-      noPeerPrimed(ids),
+      noOtherRing(ids),
       majorityLinked(ids),
       peersKnowOwnAddress(ids),
       enoughPeersForQuorum(ids),

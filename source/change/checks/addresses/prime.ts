@@ -10,7 +10,7 @@ import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/own
 import { primeElectors } from '../../../cluster/members/queries.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { hasFault, hasRing, ipamPhase } from '../../../weave/peer-report.ts';
+import { hasFault, hasRing, ipamPhase, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
 import { changeState } from '../../saved-state.ts';
 import { type Check, type CheckContext, check, mandatoryCheck } from '../check.ts';
 import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
@@ -38,14 +38,16 @@ export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-const isPrimedByUnits = ({ saved }: CheckContext): boolean => changeState.read(saved).primedByUnits === true;
+/** Whether a majority of the peers made the ring: an election divides the range among all that took part. */
+const isAgreedByMajority = (report: PeerReport, ids: readonly HostAddress[]): boolean =>
+  new Set(ringEntries(report).map(({ owner }) => owner)).size >= majorityOf(ids.length);
 
 /**
- * Checks that no peer has a ring of allocated addresses yet, other than from the units that this change has started.
- * Otherwise prime would make a second cluster beside it.
+ * Checks that a peer has a ring of allocated addresses only if the new peers have agreed on it. Weave primes itself as
+ * soon as a container or a unit needs an address. Beside any other ring, prime would make a second cluster.
  */
-export const noRingYet = (ids: readonly HostAddress[]): Check =>
-  mandatoryCheck('no-ring', 'No addresses are allocated yet', (context) => {
+export const noOtherRing = (ids: readonly HostAddress[]): Check =>
+  mandatoryCheck('no-ring', 'No addresses of another cluster are allocated', (context) => {
     const reports = answeringPeerReports(context, ids);
     const withRing = reports.filter(({ report }) => hasRing(report));
     if (withRing.length === 0) return null;
@@ -61,20 +63,14 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
       return areAllNamesKnown;
     });
     if (outsiders.length === 0) {
-      if (isPrimedByUnits(context)) return pass('The units have primed the cluster');
+      const { primedByUnits } = changeState.read(context.saved);
+      if (primedByUnits || withRing.every(({ report }) => isAgreedByMajority(report, ids)))
+        return pass('The peers have primed the cluster themselves');
       const advice = 'Reset weave there first.';
       return msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. ${advice}`;
     }
     const advice = msg`Stop weave there, then reset ${listHosts(withRing)}.`;
     return msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${outsiders.map(describeUnknownPeer).join(', ')}, which is not in PEERS. ${advice}`;
-  });
-
-/** Checks that address allocation is still idle on every peer, so none was primed yet. */
-export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
-  reportsCheck(ids, 'all-idle', 'Nobody was primed yet', (reports, context) => {
-    if (isPrimedByUnits(context)) return pass('The units prime the cluster');
-    const busy = reports.filter(({ report }) => ipamPhase(report) !== 'idle');
-    return busy.length === 0 ? null : msg`${hostsWithVerb(busy, 'was', 'were')} primed already.`;
   });
 
 /** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */

@@ -5,7 +5,7 @@ import { readElection } from '../../../cluster/ipam/election.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { isHalfStarted } from '../../../host/peer-state.ts';
 import { unitAndWeaveRestart } from '../../../remote/weave.ts';
-import { hasRing, ipamPhase } from '../../../weave/peer-report.ts';
+import { ipamPhase } from '../../../weave/peer-report.ts';
 import { changeState, type SavedState } from '../../saved-state.ts';
 import { amendResults, type Check, type CheckContext, passesIf } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -20,15 +20,9 @@ function waitsForQuorum(context: CheckContext, id: HostAddress): boolean {
   return report !== null && ipamPhase(report) === 'awaiting-consensus';
 }
 
-/** Returns, as saved state, whether the start of a host has begun the election. The only host of a cluster wins it at once. */
-export function capturePriming(
-  context: CheckContext,
-  id: HostAddress,
-  ids: readonly HostAddress[],
-): SavedState {
-  const { report } = lookUpHost(context, id);
-  const hasPrimed = ids.length === 1 && report !== null && hasRing(report);
-  const isPriming = hasPrimed || ids.some((one) => waitsForQuorum(context, one));
+/** Returns, as saved state, whether the start of a host has begun the election. */
+export function capturePriming(context: CheckContext, ids: readonly HostAddress[]): SavedState {
+  const isPriming = ids.some((one) => waitsForQuorum(context, one));
   return isPriming ? changeState.write({ primedByUnits: true }) : {};
 }
 

@@ -73,6 +73,11 @@ const list = fileOf([peersLine(...five)]);
 const running = ({ hosts, ...given }: Changes = {}) =>
   idle({ saved, ...given, hosts: { ...each(() => ({ file: list })), ...hosts } });
 const primed = each((name) => traced('03-primed-5of5/a-primed', name));
+/** The report of h1 with a ring that only the first `count` peers own. */
+const ringOf = (count: number) => {
+  const report = traced('03-primed-5of5/a-primed', 'h1');
+  return withIpam({ entries: report.ipam?.entries.slice(0, count) ?? [] })(report);
+};
 const h2 = (facts: Parameters<typeof factsOf>[1], given: Given = {}): Changes => ({
   hosts: { h2: bare('h2', facts, given) },
 });
@@ -303,7 +308,9 @@ describe('weave starts', () => {
         }),
       }),
     ],
-    ['another peer is already primed', 'block no-ring !', { ...ready(), reports: { h1: primed.h1 ?? null } }],
+    ['another peer has primed itself alone', 'block no-ring !', { ...ready(), reports: { h1: ringOf(1) } }],
+    ['two of five peers have made a ring', 'block no-ring !', { ...ready(), reports: { h1: ringOf(2) } }],
+    ['three of five peers have agreed on a ring', '', { ...ready(), reports: { h1: ringOf(3) } }],
   ])('%s', (_, expected, given) => {
     expect(issues(create, id, fresh(given))).toBe(expected);
   });
@@ -338,8 +345,8 @@ describe('prime', () => {
       { reports: { h2: (report) => ({ ...report, targets: [host('h2')] }) } },
     ],
     [
-      'a peer is already waiting for IPAM consensus',
-      'block all-idle',
+      'a container has begun the election',
+      '',
       { reports: { h2: withIpam({ paxos: { elector: true, quorum: 3, known: 2 } }) } },
     ],
     ['a peer refuses the connection', 'block all-report', { reports: { h5: 'refused' } }],
@@ -359,7 +366,8 @@ describe('prime', () => {
       { hosts: { h3: { file: list, facts: factsOf('h3', { unit: unitOf({ digest: 'e'.repeat(64) }) }) } } },
     ],
     ['a host cannot be reached over SSH', 'block host-reached', { hosts: { h4: notInspected('h4') } }],
-    ['the peers are already primed', 'block no-ring !', { reports: primed }],
+    ['the peers have primed the cluster themselves', '', { reports: primed }],
+    ['one peer has a ring of its own', 'block no-ring !', { reports: { ...primed, h1: ringOf(1) } }],
   ])('waits until all are linked: %s', (_, expected, given) => {
     expect(issues(create, 'linked', running(given))).toEqual(including(expected));
   });
@@ -367,7 +375,7 @@ describe('prime', () => {
   it('runs on the first host, and all addresses have an owner afterwards', () => {
     expect(stepOf(create, 'prime', saved).on).toBe(host('h1'));
     expect(issues(create, 'prime', running())).toBe('');
-    expect(issues(create, 'prime', running({ reports: primed }))).toContain('block no-ring !');
+    expect(issues(create, 'prime', running({ reports: { h1: ringOf(1) } }))).toContain('block no-ring !');
     expect(missing(create, 'prime', running())).toBe('block ring-there');
     expect(missing(create, 'prime', running({ reports: primed }))).toBe('');
     expect(issues(create, 'summary', running({ reports: primed }))).toBe('');
