@@ -3,6 +3,7 @@ import { allHostRefs, hostRef, msg } from '../../base/text/message.ts';
 import { fullName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { describeElection, describePrimeStopped } from '../../cluster/describe/prime-progress.ts';
 import { mayStillBePriming, readElection } from '../../cluster/ipam/election.ts';
+import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { primeNotStartedCodes, weavePrime } from '../../remote/weave.ts';
 import { ipamPhase, ringEntries } from '../../weave/peer-report.ts';
@@ -66,7 +67,7 @@ const primeStartGrace = 20_000;
  */
 const primeEndedReason = (context: CheckContext, id: HostAddress, since: number): string | null => {
   const poll = lookUpHost(context, id).state?.poll;
-  if (!poll || poll.at < since + primeStartGrace) return null;
+  if (!poll || poll.at < since + primeStartGrace * waitFactor(context.view)) return null;
   const name = fullName(context.view, id);
   if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { stepCommand } from '../../../../source/change/engine/preconditions.ts';
+import { USUAL_TIMEOUT } from '../../../../source/host/slowness.ts';
 import { stoppedHost } from '../../../support/cluster/host-facts.ts';
 import {
   fileOf,
@@ -144,5 +145,17 @@ describe('the prime', () => {
     expect(hopeless?.(twoUp('a-before-prime'), 95_000)).toBeNull();
     expect(textOf(hopeless?.(twoUp('a-before-prime'), since))).toMatch(/weave was restarted there/);
     expect(textOf(hopeless?.(down, since))).toMatch(/is stopped/);
+  });
+
+  it('has longer to begin on a slow host', () => {
+    const { failFastReason: hopeless } = stepOf(prime, 'prime').wait;
+    const context = twoUp('a-before-prime');
+    const peers = context.view.peers.map((one) => ({
+      ...one,
+      host: { ...one.host, peer: { ...one.host.peer, timeout: 2 * USUAL_TIMEOUT } },
+    }));
+    const slow = { ...context, view: { ...context.view, peers } };
+    expect(hopeless?.(slow, 70_000)).toBeNull();
+    expect(textOf(hopeless?.(slow, 50_000))).toMatch(/weave was restarted there/);
   });
 });
