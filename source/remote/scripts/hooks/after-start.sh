@@ -8,6 +8,7 @@
 # Exit codes: 0 if the hook has passed, 75 if only a link is missing, and otherwise 1.
 
 . ./lib/hook-setup.sh
+. ./lib/hook-return.sh
 
 deadline=$(($(date +%s) + $1)) unit=$2 control=$3 container=$4 mode=$5 link_need=$6
 exec </dev/null

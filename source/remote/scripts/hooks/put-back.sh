@@ -4,6 +4,7 @@
 # Output, exit codes: those of after-start.sh.
 
 . ./lib/hook-setup.sh
+. ./lib/hook-return.sh
 
 control=$1 container=$2 link_need=$3
 

@@ -4,6 +4,7 @@
 #            to run. Then $control, $container and $link_need of lib/hook-return.sh.
 
 . ./lib/hook-setup.sh
+. ./lib/hook-return.sh
 . ./lib/hook-note.sh
 
 before_stop=$1 after_start=$2 control=$3 container=$4 link_need=$5

@@ -16,7 +16,6 @@ trap '' HUP PIPE
 . ./lib/keep.sh
 . ./lib/hook-files.sh
 . ./lib/hook-run.sh
-. ./lib/hook-return.sh
 
 # Lets every account see whether a debt is there. None can list the folder, or open a file in it.
 case $(ls -ld -- "$state") in
