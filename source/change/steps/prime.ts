@@ -67,9 +67,11 @@ const primeStartGrace = 20_000;
  */
 const primeEndedReason = (context: CheckContext, id: HostAddress, since: number): string | null => {
   const poll = lookUpHost(context, id).state?.poll;
-  if (!poll || poll.at < since + primeStartGrace * waitFactor(context.view)) return null;
+  if (!poll || poll.at < since + primeStartGrace) return null;
   const name = fullName(context.view, id);
-  if (poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
+  // On a slow host, weave also looks idle while the command is still starting.
+  const hasHadTime = poll.at >= since + primeStartGrace * waitFactor(context.view);
+  if (hasHadTime && poll.kind === 'report' && ipamPhase(poll.report) === 'idle')
     return `weave prime no longer waits on ${name}: weave was restarted there. Prime again.`;
   if (context.view.peers.find((peer) => peer.id === id)?.state !== 'stopped') return null;
   return describePrimeStopped(name);

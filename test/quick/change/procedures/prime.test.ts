@@ -147,15 +147,19 @@ describe('the prime', () => {
     expect(textOf(hopeless?.(down, since))).toMatch(/is stopped/);
   });
 
-  it('has longer to begin on a slow host', () => {
+  it('has longer to begin on a slow host, where a stop is still told as early', () => {
     const { failFastReason: hopeless } = stepOf(prime, 'prime').wait;
-    const context = twoUp('a-before-prime');
-    const peers = context.view.peers.map((one) => ({
-      ...one,
-      host: { ...one.host, peer: { ...one.host.peer, timeout: 2 * USUAL_TIMEOUT } },
-    }));
-    const slow = { ...context, view: { ...context.view, peers } };
+    const slowed = (context: CheckContext) => {
+      const peers = context.view.peers.map((one) => ({
+        ...one,
+        host: { ...one.host, peer: { ...one.host.peer, timeout: 2 * USUAL_TIMEOUT } },
+      }));
+      return { ...context, view: { ...context.view, peers } };
+    };
+    const slow = slowed(twoUp('a-before-prime'));
     expect(hopeless?.(slow, 70_000)).toBeNull();
     expect(textOf(hopeless?.(slow, 50_000))).toMatch(/weave was restarted there/);
+    const down = slowed(idle({ reports: { h1: 'refused' }, hosts: { h1: stoppedHost } }));
+    expect(textOf(hopeless?.(down, 70_000))).toMatch(/is stopped/);
   });
 });
