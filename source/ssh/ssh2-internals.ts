@@ -1,5 +1,5 @@
-// The only file that depends on private parts of ssh2. Each patch says what it gains, and has a test in
-// test/quick/ssh/ssh2-internals.test.ts that fails if an update of ssh2 bypasses it.
+// The only file that depends on private parts of ssh2. Each patch says what it gains, and has a test that fails if
+// an update of ssh2 bypasses it, in test/quick/ssh/ssh2-internals.test.ts or test/system/ssh/as-ssh.test.ts.
 import type { Client, ExecOptions, ParsedKey } from 'ssh2';
 
 /** The private members of ssh2's client that the patches use. */
@@ -11,6 +11,7 @@ type Internals = {
   readonly _protocol: {
     readonly _handlers: {
       CHANNEL_FAILURE: (protocol: unknown, channel: number) => void;
+      EXT_INFO: (protocol: unknown, extensions: readonly { name: string; algs: readonly string[] }[]) => void;
       USERAUTH_PK_OK: (protocol: unknown) => void;
     };
     authPK: (user: string, key: ParsedKey, algorithm?: string, sign?: unknown) => void;
@@ -70,6 +71,22 @@ export const signWithoutAsking = (client: Client): void => {
     sign === undefined && key.isPrivateKey()
       ? _protocol._handlers.USERAUTH_PK_OK(_protocol)
       : send(user, key, algorithm, sign);
+};
+
+/**
+ * Makes a client sign RSA with SHA-512 if the server announces it, as `ssh` does. Call it right after `connect`.
+ * Gain: the sshd of OpenSSH 9.2 also announces SHA-256 where its config forbids that, and ssh2 would try no other.
+ */
+export const preferRsaSha512 = (client: Client): void => {
+  const { _handlers } = internalsOf(client)._protocol;
+  const handle = _handlers.EXT_INFO;
+  const narrow = (algs: readonly string[]) =>
+    algs.includes('rsa-sha2-512') ? algs.filter((name) => name !== 'rsa-sha2-256') : algs;
+  _handlers.EXT_INFO = (protocol, extensions) =>
+    handle(
+      protocol,
+      extensions.map(({ name, algs }) => ({ name, algs: narrow(algs) })),
+    );
 };
 
 /** Carries the SSH messages of a client in place of ssh2's own transport layer. */

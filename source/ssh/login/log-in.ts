@@ -21,7 +21,7 @@ import {
   type SshError,
   timeoutProblem,
 } from '../ssh-problems.ts';
-import { signWithoutAsking } from '../ssh2-internals.ts';
+import { preferRsaSha512, signWithoutAsking } from '../ssh2-internals.ts';
 import { connectByTcp, connectThroughJump } from '../transport.ts';
 import { createAuth, wantsKerberos } from './auth.ts';
 import type { HostKeyProblem } from './host-keys.ts';
@@ -286,6 +286,7 @@ const logInOver = (
       authHandler,
     });
     signWithoutAsking(client);
+    preferRsaSha512(client);
     // This listener must be added after `connect`, which pauses the stream.
     stream.prependOnceListener('data', (piece: Buffer) => {
       greeting = piece.toString('latin1', 0, 100);

@@ -73,6 +73,14 @@ describe('as for ssh,', needs('sshd'), () => {
       lines: `Port ${server.port}|UserKnownHostsFile ${server.knownHosts}|IdentityFile ${server.clientKey.file}`,
     };
   };
+  /** Starts an agent on the socket of this name, and runs `ssh-add` with the other arguments. */
+  const startAgent = async (name: string, ...added: string[]) => {
+    const agent = spawn('ssh-agent', ['-D', '-a', at(name)], { stdio: 'ignore' });
+    onTestFinished(() => void agent.kill());
+    await vi.waitFor(() => expect(existsSync(at(name))).toBe(true), 20_000);
+    vi.stubEnv('SSH_AUTH_SOCK', at(name));
+    execFileSync('ssh-add', ['-q', ...added]);
+  };
   /** Makes the system's ssh log in, and changes nothing else. */
   const bySsh = 'AddressFamily inet';
 
@@ -173,12 +181,24 @@ describe('as for ssh,', needs('sshd'), () => {
   });
 
   it('a key of the agent that is for certain hosts works', async () => {
-    const agent = spawn('ssh-agent', ['-D', '-a', at('agent')], { stdio: 'ignore' });
-    onTestFinished(() => void agent.kill());
-    await vi.waitFor(() => expect(existsSync(at('agent'))).toBe(true), 20_000);
-    vi.stubEnv('SSH_AUTH_SOCK', at('agent'));
-    execFileSync('ssh-add', ['-q', '-H', at('aliases'), '-h', 'alias', host.clientKey.file]);
+    await startAgent('agent', '-H', at('aliases'), '-h', 'alias', host.clientKey.file);
     expect(await (await connect('IdentityFile DIR/missing', { agent: at('agent') })).says()).toBe('hello');
+  });
+
+  it.each([
+    ['a file', 'rsa-file', false],
+    ['the agent', 'rsa-agent', true],
+  ])('an RSA key of %s works where sshd takes only SHA-512', async (_, name, isInAgent) => {
+    const strict = await startSshd(['PubkeyAcceptedAlgorithms rsa-sha2-512']);
+    onTestFinished(strict.stop);
+    const key = makeKey(host.folder, name, 'rsa');
+    strict.authorize([key.publicKey]);
+    if (isInAgent) await startAgent(`${name}.socket`, key.file);
+    const { says } = await connect(
+      `Port ${strict.port}|UserKnownHostsFile ${strict.knownHosts}|IdentityFile ${isInAgent ? 'DIR/missing' : key.file}`,
+      isInAgent ? { agent: at(`${name}.socket`) } : {},
+    );
+    expect(await says()).toBe('hello');
   });
 
   it('an open ControlMaster is used, and left open', async () => {
