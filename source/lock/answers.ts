@@ -98,7 +98,7 @@ const LAST_LINE = `\n${LOCK_WORD} end\n`;
  *     lease free
  *     beat-age 42
  *     record follows
- *     {"schema":3,"id":...}
+ *     {"schema":4,"id":...}
  *     weave-console-lock end
  */
 const splitLockAnswer = (stdout: string) => {

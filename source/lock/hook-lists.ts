@@ -1,3 +1,5 @@
+import { HOOK_NAMES } from '../host/hooks.ts';
+
 // A change saves on which hosts it runs each hook. Whoever resumes without these lists would drain no host and put none
 // back, so a lock record never drops them. Long ones are packed.
 
@@ -6,7 +8,7 @@ type Notes = Readonly<Record<string, readonly string[]>>;
 /** The most JSON that the lists take as they are. */
 export const PLAIN_HOOK_LISTS = 2_048;
 
-const isHookList = (key: string): boolean => /^hook-(?:ready|before-stop|after-start|owed)$/.test(key);
+const isHookList = (key: string): boolean => [...HOOK_NAMES, 'owed'].some((name) => key === `hook-${name}`);
 
 /** Splits saved state into the lists of hooks, and the rest. */
 export function splitHookLists(notes: Notes): readonly [Notes, Notes] {

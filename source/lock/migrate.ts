@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { migrateKind } from '../host/migrate-kind.ts';
 import { type LockRecord, type LockStep, recordSchema, stepSchema } from './record.ts';
 
-// Converts lock records of the formats 1 and 2 to format 3. It spells out the kinds, step ids and keys of the saved
+// Converts lock records of the formats 1 to 3 to format 4. It spells out the kinds, step ids and keys of the saved
 // state, because old records keep them whatever the procedures call them later.
 
 /** Format 1 lacks `sent` and `place`. */
@@ -10,8 +10,8 @@ const storedSchema = z.lazy(() =>
   recordSchema.unwrap().extend({ step: stepSchema.unwrap().partial({ sent: true, place: true }).nullable() }),
 );
 
-/** Reads a record of format 1 or 2 in the shape of format 3. `migrateRecord` then converts what its step says. */
-export const oldRecordSchema = z.lazy(() =>
+/** Reads a record of format 1 or 2 in today's shape. `toFormat3` then converts what its step says. */
+const oldRecordSchema = z.lazy(() =>
   storedSchema.transform(
     ({ step, ...old }): LockRecord => ({
       ...old,
@@ -118,7 +118,7 @@ const CONVERSIONS: readonly Conversion[] = [
 ];
 
 /** Converts the step and the saved state of a record that `oldRecordSchema` has read. */
-export function migrateRecord(record: LockRecord): LockRecord {
+function toFormat3(record: LockRecord): LockRecord {
   if (record.step === null) return record;
   const { notes = {} } = record.step;
   // In format 1 a sync had no target, but noted the host to copy from.
@@ -129,7 +129,16 @@ export function migrateRecord(record: LockRecord): LockRecord {
 }
 
 /** 0.11.0 edited the file with the list first, in a step of its own. That edit is now the last, and is made anew. */
-export const migrateStepId = (record: LockRecord): LockRecord =>
+const toFormat4 = (record: LockRecord): LockRecord =>
   record.step?.id === 'retire-lines-1'
     ? { ...record, step: { ...record.step, id: 'retire-lines-2', sent: 'earlier' } }
     : record;
+
+/** Returns the schema that reads a record of this format in today's shape. */
+export const schemaOfFormat = (format: number) => (format < 3 ? oldRecordSchema : recordSchema);
+
+/** Converts what a record of this format says, once `schemaOfFormat` has read it. */
+export function migrateRecord(record: LockRecord, format: number): LockRecord {
+  const third = format < 3 ? toFormat3(record) : record;
+  return format < 4 ? toFormat4(third) : third;
+}

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { unpackHookLists } from './hook-lists.ts';
-import { migrateRecord, migrateStepId, oldRecordSchema } from './migrate.ts';
-import { cleanText, type LockRecord, RECORD_SCHEMA, recordSchema } from './record.ts';
+import { migrateRecord, schemaOfFormat } from './migrate.ts';
+import { cleanText, type LockRecord, RECORD_SCHEMA } from './record.ts';
 
 /** The result of parsing a lock file. `isNewer`: it has a later format, so it is never replaced. */
 export type ParsedRecord =
@@ -42,12 +42,10 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
         `it has format ${schema} (field schema), written by a newer weave-console. ` +
         'Use that one to resume or unlock it',
     };
-  const isCurrent = schema === RECORD_SCHEMA;
-  const read = (isCurrent ? recordSchema : oldRecordSchema).safeParse(value);
+  const read = schemaOfFormat(schema).safeParse(value);
   if (!read.success)
     return broken(`its field ${clean(read.error.issues[0]?.path.join('.') ?? '', 60)} does not fit`);
   const packed = withPackedHooks.safeParse(value);
   if (!packed.success) return broken('its field packedHooks does not fit');
-  const record = unpacked(read.data, packed.data);
-  return { kind: 'record', record: migrateStepId(isCurrent ? record : migrateRecord(record)) };
+  return { kind: 'record', record: migrateRecord(unpacked(read.data, packed.data), schema) };
 };

@@ -9,7 +9,7 @@ import { PLAIN_HOOK_LISTS, packHookLists, splitHookLists } from './hook-lists.ts
 // change has come, so that another console can resume it. This file has its schema and its serialiser.
 
 /** The format that is written. `migrate.ts` converts the earlier ones. */
-export const RECORD_SCHEMA = 3;
+export const RECORD_SCHEMA = 4;
 
 /** The schema of lock ids and session names. */
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{5,63}$/);
@@ -199,7 +199,7 @@ export const serializeRecord = (lock: LockRecord): string => {
 /**
  * Returns the start of a serialised lock record: its schema, id, epoch and session. The lock scripts
  * recognise this session's record by that prefix. The closing brace becomes a comma, since more fields follow:
- * `{"schema":3,"id":"ID","epoch":1,"session":"NAME",`
+ * `{"schema":4,"id":"ID","epoch":1,"session":"NAME",`
  */
 export const recordPrefix = (lock: Identity): string =>
   `${JSON.stringify(identityFields(lock)).slice(0, -1)},`;

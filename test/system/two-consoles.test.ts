@@ -86,7 +86,7 @@ it('resumes no change that one peer alone claims to have survived', async () => 
 
 it('never replaces the lock file of a later release', async () => {
   const site = await openSite({ peers: 3 });
-  const [place, later] = ['var/lib/weave-console/lock.json', '{"schema":4}'];
+  const [place, later] = ['var/lib/weave-console/lock.json', '{"schema":5}'];
   site.demo.testbed.machine('h3').files.write(place, later);
   const ran = await runCli([
     'unlock',
@@ -97,7 +97,7 @@ it('never replaces the lock file of a later release', async () => {
     '--config',
     site.demo.configFile,
   ]);
-  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(`${place}: it has format 4`) });
+  expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(`${place}: it has format 5`) });
   const { service } = openConsole();
   expect(await service.breakLock(await service.lock(), site.demo.cluster, 'x')).toMatchObject({ ok: false });
   expect(site.demo.testbed.machine('h3').files.read(place)).toBe(later);

@@ -548,7 +548,7 @@ describe('after the start', () => {
       [`attached-count:${h2}`]: ['2'],
     };
     const step = lockRecord.step && { ...lockRecord.step, notes };
-    const saved = migrateRecord({ ...lockRecord, step }).step?.notes ?? {};
+    const saved = migrateRecord({ ...lockRecord, step }, 2).step?.notes ?? {};
     const context = contextAt(60, [...shop(), state('a', { status: 'exited 0' })]);
     expect(objections(maintain, `traffic:${h2}`, context, saved)).toBe(
       'block: The container a on h2 is not running (exit code 0). Run on h2: docker start a; weave attach 10.32.0.7/12 a\nwarn: 1 container on h2 did not come back. c no longer exists.',

@@ -69,13 +69,13 @@ describe('the lock record', () => {
       survivors: ['10.0.0.11'],
     });
     expect(serializeRecord(record)).toBe(
-      '{"schema":3,"id":"ab12cd-lock","epoch":1,"session":"session-1","cluster":"prod","who":"anna@laptop",' +
+      '{"schema":4,"id":"ab12cd-lock","epoch":1,"session":"session-1","cluster":"prod","who":"anna@laptop",' +
         '"user":"ops","version":"1.0.0","procedure":"add-peer","target":"10.0.0.16","step":{"index":2,"of":5,"place":{"index":2,"of":5},"id":"launch","sent":"this"},' +
         '"reason":"OPS-7","startedAt":"2026-11-23T12:00:00Z","beat":0,"peers":["10.0.0.11","10.0.0.12","10.0.0.13"],' +
         '"survivors":["10.0.0.11"]}',
     );
     const prefix = recordPrefix(record);
-    expect(prefix).toBe('{"schema":3,"id":"ab12cd-lock","epoch":1,"session":"session-1",');
+    expect(prefix).toBe('{"schema":4,"id":"ab12cd-lock","epoch":1,"session":"session-1",');
     for (const other of [{ id: 'ab12cd-lock2' }, { epoch: 11 }, { session: 'session-12' }])
       expect(serializeRecord(aRecord(other)).startsWith(prefix)).toBe(false);
   });
@@ -109,8 +109,8 @@ describe('the lock record', () => {
     ['null', 'it is not a record of weave-console'],
     ['{"schema":"1"}', 'it is not a record of weave-console'],
     [
-      '{"schema":4,"id":"x"}',
-      'it has format 4 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
+      '{"schema":5,"id":"x"}',
+      'it has format 5 (field schema), written by a newer weave-console. Use that one to resume or unlock it',
     ],
     ['{"schema":1,"id":"x"}', 'its field id does not fit'],
     [serializeRecord(aRecord({ id: "it's; reboot" })), 'its field id does not fit'],
@@ -131,11 +131,21 @@ describe('the lock record', () => {
   });
 });
 
+it.each([
+  ['format 3 makes the edit of a removed host anew', 3, { id: 'retire-lines-2', sent: 'earlier' }],
+  ['format 4 is not converted', 4, { id: 'retire-lines-1', sent: 'this' }],
+])('%s', (_, schema, expected) => {
+  const step = { index: 1, of: 2, place: { index: 1, of: 2 }, id: 'retire-lines-1', sent: 'this' };
+  const read = parseLockRecord(JSON.stringify({ schema, ...aRecord(), step }));
+  expect(read).toMatchObject({ record: { step: expected } });
+});
+
 it('keeps the hooks of 250 peers in a full record, in little room', () => {
   const peers = Array.from({ length: 250 }, (_, at) => `host-${at}.dc1.example.org`);
   const hooks = {
     'hook-ready': peers,
     'hook-before-stop': peers.slice(1),
+    'hook-patch': peers.slice(2),
     'hook-after-start': [...peers, 'new-host'],
     'hook-owed': peers.filter((_, at) => at % 2 === 0),
   };

@@ -45,7 +45,7 @@ describe('an unfinished change', () => {
   const h2 = '127.77.0.12';
   const left = (name: string) => recordOf(text('unfinished', name, 'lock.json'));
 
-  it.each(filesIn('unfinished'))('%s keeps its saved state, and is the same in format 3', (name) => {
+  it.each(filesIn('unfinished'))('%s keeps its saved state, and is the same in today’s format', (name) => {
     const record = left(name);
     const { notes } = JSON.parse(text('unfinished', name, 'lock.json')).step;
     const kept = Object.entries(notes).filter(([key]) => !/^(attached|applications:)/.test(key));
