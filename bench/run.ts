@@ -13,6 +13,7 @@ import { grid } from './parts/grid.ts';
 import { growth } from './parts/growth.ts';
 import { idle } from './parts/idle.ts';
 import { keys } from './parts/keys.ts';
+import { outage } from './parts/outage.ts';
 import type { Bench, Build, Part } from './parts/part.ts';
 import { refresh } from './parts/refresh.ts';
 import { start } from './parts/start.ts';
@@ -27,6 +28,7 @@ const parts: Readonly<Record<PartName, Part>> = {
   idle,
   growth,
   changes,
+  outage,
   footprint,
   'add-growth': addGrowth,
 };

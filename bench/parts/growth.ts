@@ -41,7 +41,7 @@ function describeMemory(bytes: readonly number[]): string {
 /** Measures how time and memory grow with the cluster, beside the growth of what weave reports. */
 export const growth: Part = async (bench) => {
   const { isQuick, withSite, builds, rounds } = bench;
-  const values = await each(isQuick ? [10, 25] : [25, 250], (size) =>
+  const values = await each(isQuick ? [10, 25] : [50, 250], (size) =>
     withSite(size, (site) => measure(site, bench)),
   );
   const rowsOf = ({ name }: Build) => {

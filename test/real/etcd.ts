@@ -1,10 +1,10 @@
 import { ok } from 'node:assert';
 import { expect } from 'vitest';
+import { inWeaveDns } from '../../scripts/lab/containers.ts';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { importPrograms } from '../../scripts/lab/template.ts';
 import { quote } from '../../source/remote/quote.ts';
-import { inWeaveDns } from './containers.ts';
 import type { Site } from './site.ts';
 
 /** A write that etcd has acknowledged. `at` is in ms, as from `Date.now`. */

@@ -1,7 +1,7 @@
+import { inWeaveDns, startContainer } from '../../scripts/lab/containers.ts';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { importPrograms } from '../../scripts/lab/template.ts';
-import { inWeaveDns, startContainer } from './containers.ts';
 import { exampleBlock } from './examples.ts';
 import type { Site } from './site.ts';
 import { REQUIRES_WEAVE, writeUnits } from './units.ts';

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
+import { type Container, inWeaveDns, startContainer, whoAnswers } from '../../scripts/lab/containers.ts';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { waitUntilStarted } from '../../scripts/lab/weave.ts';
-import { type Container, inWeaveDns, startContainer, whoAnswers } from './containers.ts';
 import type { Layout } from './layout.ts';
 import { describeFinding } from './operator.ts';
 import type { Site } from './site.ts';

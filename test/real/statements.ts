@@ -1,9 +1,9 @@
 import { ok } from 'node:assert';
 import { expect } from 'vitest';
+import { addressOf } from '../../scripts/lab/containers.ts';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { connectionsOf, environmentFile, waitForCluster } from '../../scripts/lab/weave.ts';
-import { addressOf } from './containers.ts';
 import { describeFinding, type Finding } from './operator.ts';
 import type { Site } from './site.ts';
 

@@ -1,7 +1,7 @@
+import { type Container, inWeaveDns } from '../../scripts/lab/containers.ts';
 import type { Host } from '../../scripts/lab/host.ts';
 import { webImage } from '../../scripts/lab/template.ts';
 import { fileOf } from '../../scripts/lab/weave.ts';
-import { type Container, inWeaveDns } from './containers.ts';
 
 export const REQUIRES_WEAVE = ['Requires=weave.service', 'After=weave.service'];
 

@@ -1,5 +1,3 @@
-import type { Host } from '../../scripts/lab/host.ts';
-import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import {
   type Attachment,
   addressOf,
@@ -9,7 +7,9 @@ import {
   ping,
   runIn,
   startContainer,
-} from './containers.ts';
+} from '../../scripts/lab/containers.ts';
+import type { Host } from '../../scripts/lab/host.ts';
+import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { startByUnit } from './units.ts';
 
 /** Who has put a container on the network. A unit makes it anew at each start, perhaps with another address. */

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { inWeaveDns, whoAnswers } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { confirmSteps, runChange } from '../confirm-steps.ts';
-import { inWeaveDns, whoAnswers } from '../containers.ts';
 import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 import { REQUIRES_WEAVE, runsContainer, writeUnits } from '../units.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { type Attachment, startCommand, startContainer } from '../containers.ts';
+import { type Attachment, startCommand, startContainer } from '../../../scripts/lab/containers.ts';
 import { type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 import { describeFinding } from '../operator.ts';
 

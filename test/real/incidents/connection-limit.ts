@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { addressOf } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { connectionsOf, environmentFile, waitForCluster } from '../../../scripts/lab/weave.ts';
-import { addressOf } from '../containers.ts';
 import {
   ask,
   expectMentions,

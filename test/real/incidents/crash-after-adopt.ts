@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
+import { addressOf, startContainer } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { environmentFile, labVariables, unitFile, waitForCluster } from '../../../scripts/lab/weave.ts';
 import { runChange } from '../confirm-steps.ts';
-import { addressOf, startContainer } from '../containers.ts';
 import {
   ask,
   expectNoAnswer,

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { startContainer } from '../containers.ts';
+import { startContainer } from '../../../scripts/lab/containers.ts';
 import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 /** `docker system prune` on h2 deletes the unused Docker network "weave", and the container weavedb. */

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { inWeaveDns, startContainer, whoAnswers } from '../containers.ts';
+import { inWeaveDns, startContainer, whoAnswers } from '../../../scripts/lab/containers.ts';
 import { ask, expectMentions, type Incident, waitUntilReachesName } from '../incident.ts';
 
 /** Two containers on different hosts have the same fixed address, and one gets the requests for both. */

@@ -1,5 +1,5 @@
+import { startContainer } from '../../../scripts/lab/containers.ts';
 import { runChange } from '../confirm-steps.ts';
-import { startContainer } from '../containers.ts';
 import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 /** A start that fails after the router is launched, and then a database that a power cut has damaged. */

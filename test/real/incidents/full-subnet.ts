@@ -1,5 +1,5 @@
+import { inWeaveDns, startCommand, startContainer } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
-import { inWeaveDns, startCommand, startContainer } from '../containers.ts';
 import { ask, expectMentions, expectNoAnswer, type Incident, waitUntilReachesName } from '../incident.ts';
 
 /** A subnet is full while the range is nearly empty, so the next `docker run` hangs. */

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
+import { addressOf, inWeaveDns, startCommand, startContainer } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { scriptFile, unitFile, unitWith, waitForCluster } from '../../../scripts/lab/weave.ts';
 import { runChange } from '../confirm-steps.ts';
-import { addressOf, inWeaveDns, startCommand, startContainer } from '../containers.ts';
 import {
   ask,
   expectMentions,

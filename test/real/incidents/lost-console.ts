@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { addressOf, inWeaveDns, runIn } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { confirmSteps, runChange } from '../confirm-steps.ts';
-import { addressOf, inWeaveDns, runIn } from '../containers.ts';
 import { type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 /** Returns the lengths of the gaps in the answers to one ping a second. */

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { ping, runIn } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { waitForCluster } from '../../../scripts/lab/weave.ts';
-import { ping, runIn } from '../containers.ts';
 import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 /** After a reboot, weave still holds the address of `weave expose`, but the bridge doesn't have it. */

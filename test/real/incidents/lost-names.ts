@@ -1,6 +1,6 @@
+import { inWeaveDns, startContainer } from '../../../scripts/lab/containers.ts';
 import { waitForCluster } from '../../../scripts/lab/weave.ts';
 import { runChange } from '../confirm-steps.ts';
-import { inWeaveDns, startContainer } from '../containers.ts';
 import {
   ask,
   expectMentions,

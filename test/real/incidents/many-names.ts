@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { inWeaveDns } from '../../../scripts/lab/containers.ts';
 import { followScreens } from '../../support/change/follow-screens.ts';
 import { runChange } from '../confirm-steps.ts';
-import { inWeaveDns } from '../containers.ts';
 import { ask, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 const COUNT = 600;

@@ -1,7 +1,7 @@
+import { inWeaveDns, ping, runIn } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { filesOf } from '../../../scripts/lab/releases.ts';
 import { runChange } from '../confirm-steps.ts';
-import { inWeaveDns, ping, runIn } from '../containers.ts';
 import { type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 /** An upgrade restarts every peer, and each forgets the names that were added there. */

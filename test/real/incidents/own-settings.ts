@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { startContainer } from '../../../scripts/lab/containers.ts';
 import { environmentFile, waitForCluster } from '../../../scripts/lab/weave.ts';
 import { judgeUndo } from '../../support/side-effects/judge.ts';
-import { startContainer } from '../containers.ts';
 import { type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 import { runJudgedChange } from '../make-change.ts';
 

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
+import { addressOf, inWeaveDns, runIn, whoAnswers } from '../../../scripts/lab/containers.ts';
 import { waitUntil } from '../../../scripts/lab/processes.ts';
 import { confirmSteps, runChange } from '../confirm-steps.ts';
-import { addressOf, inWeaveDns, runIn, whoAnswers } from '../containers.ts';
 import { type Incident, runOnAll, startOn } from '../incident.ts';
 import type { Site } from '../site.ts';
 import { REQUIRES_WEAVE, runsContainer, writeUnits } from '../units.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { inWeaveDns, startContainer, whoAnswers } from '../containers.ts';
+import { inWeaveDns, startContainer, whoAnswers } from '../../../scripts/lab/containers.ts';
 import { ask, expectMentions, expectNoAnswer, type Incident, waitUntilReachesName } from '../incident.ts';
 
 /** The containers front and db are kept apart, and api is in the subnets of both. That is healthy. */

@@ -1,5 +1,5 @@
+import type { Attachment } from '../../../scripts/lab/containers.ts';
 import { onAll } from '../../../scripts/lab/processes.ts';
-import type { Attachment } from '../containers.ts';
 import type { Site } from '../site.ts';
 import type { Trait } from '../trait.ts';
 

@@ -1,6 +1,6 @@
-import type { Host } from '../../scripts/lab/host.ts';
-import { webImage } from '../../scripts/lab/template.ts';
 import { quote } from '../../source/remote/quote.ts';
+import type { Host } from './host.ts';
+import { webImage } from './template.ts';
 
 export type Attachment = 'proxy' | 'plugin' | 'attach';
 
