@@ -20,8 +20,8 @@ import { withSyncSource } from '../cluster/describe/sync-sources.ts';
 import { gapsWithLock, type LockSummary, listGaps } from '../cluster/gaps.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { countSides } from '../cluster/ipam/sides.ts';
+import { areAllRemoved } from '../cluster/members/all-removed.ts';
 import { findMoves } from '../cluster/members/moves.ts';
-import { isRetired } from '../cluster/members/retired.ts';
 import { staysOut } from '../cluster/members/stages.ts';
 import { isFailedReading } from '../host/facts/fact-gaps.ts';
 import { currentHost } from '../host/host-state.ts';
@@ -37,7 +37,7 @@ import {
   SUGGEST_SYNC,
 } from './finding.ts';
 import { withAddByHandHint, withoutDecidingSync } from './membership/both-ways.ts';
-import { reportRetirement, withRemovalAdvice } from './membership/unresponsive-peers.ts';
+import { reportAllRemoved, withRemovalAdvice } from './membership/unresponsive-peers.ts';
 import { isPlanned, reportMaintenance } from './planned-work.ts';
 import { withSymptoms } from './symptoms.ts';
 import {
@@ -182,8 +182,8 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     ...runFinders(context, latentFinders),
     ...reportMaintenance(context),
   ]);
-  const findings = isRetired(view)
-    ? [reportRetirement(context), ...found.filter(({ severity }) => severity === 'info')]
+  const findings = areAllRemoved(view)
+    ? [reportAllRemoved(view), ...found.filter(({ severity }) => severity === 'info')]
     : found;
 
   const offerUnlessBlocked = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
@@ -287,7 +287,7 @@ const describeFailedReadings = (view: ClusterView): StatusText => {
 const describeWithoutProblems = (view: ClusterView, lock?: LockSummary): StatusText => {
   const planned = maintenanceHeadline(view);
   if (planned) return planned;
-  if (isRetired(view)) return { tone: 'plain', text: 'retired' };
+  if (areAllRemoved(view)) return { tone: 'plain', text: 'all hosts were removed' };
   // Most findings leave out the hosts that a running change is about.
   const changing = changedHosts(view.change);
   const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');

@@ -9,10 +9,10 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { readingGaps } from '../gaps.ts';
 import { shownMajority } from '../ipam/quorum.ts';
 import { isInMaintenance, lacksOnlyPlannedLinks } from '../maintenance.ts';
+import { areAllRemoved } from '../members/all-removed.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
 import { leavingPeer } from '../members/queries.ts';
-import { isRetired } from '../members/retired.ts';
 import { hasStaleData } from '../members/returned-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
 import { isOnlySlow } from '../slow-hosts.ts';
@@ -179,7 +179,7 @@ export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
   const real = peerStatus(peer, view);
   if (isInMaintenance(view, peer.id) && real !== 'stale-data')
     return { tone: 'info', text: 'in maintenance' };
-  if (isRetired(view)) return { tone: 'plain', text: 'not a peer' };
+  if (areAllRemoved(view)) return { tone: 'plain', text: 'not a peer' };
   if (isRestarting(peer)) return { tone: 'warning', text: 'restarting' };
   const status = real === 'degraded' && lacksOnlyPlannedLinks(view, peer) ? 'ready' : real;
   const trouble = status === 'ready' ? trafficTroubles(view).get(peer.id) : undefined;
@@ -227,8 +227,8 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   const { ipam } = view.quorum;
   const mesh = shownMajority(view);
   const up = view.reports.length;
-  if (view.peers.length === 0 || isRetired(view))
-    return { tone: 'plain', text: 'no cluster: no peer is left', short: '' };
+  if (view.peers.length === 0 || areAllRemoved(view))
+    return { tone: 'plain', text: 'none of these hosts is a peer', short: '' };
   if (isFresh(view.peers.map(({ host }) => host)))
     return { tone: 'plain', text: 'no cluster yet: weave runs on no host', short: '' };
   if (ipam.phase === 'awaiting-consensus')
@@ -288,7 +288,7 @@ const countComparable = memoize(
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
 const describeFiles = (peer: PeerView, view: ClusterView): StyledText => {
   const { peers, roster, maintenance } = view;
-  if (isRetired(view)) return { tone: 'plain', text: '-' };
+  if (areAllRemoved(view)) return { tone: 'plain', text: '-' };
   if (roster.observers.has(peer.id)) return { tone: 'plain', text: 'observer' };
   const words = peer.drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
   if (words.length > 0 && (maintenance?.edits || isInMaintenance(view, peer.id)))

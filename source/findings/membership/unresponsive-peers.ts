@@ -3,8 +3,10 @@ import { clean } from '../../base/text/clean.ts';
 import { endSentence, hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { createCluster } from '../../change/procedures/create.ts';
+import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { isInMaintenance } from '../../cluster/maintenance.ts';
+import { addedElsewhere } from '../../cluster/members/all-removed.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import {
@@ -108,17 +110,23 @@ export const reportNoCluster = (context: FindingContext) =>
     suggestedChange: suggestChange(createCluster.kind, null),
   });
 
-/** Notes that the last peer was removed. It stands for all problems that hosts without weave would have as peers. */
-export const reportRetirement = (context: FindingContext): RawFinding<'not-primed'> => ({
-  id: 'not-primed',
-  severity: 'info',
-  peers: [],
-  subject: ['retired'],
-  title: 'The cluster was retired',
-  because: 'Its last peer was removed, and weave runs on no host.',
-  remedy: msg`Take it out of your config and your monitoring, or use the hosts again: ${consoleCommand('create')}.`,
-  suggestedChange: suggestChange(createCluster.kind, context.isFresh ? null : undefined),
-});
+/** Notes that all hosts were removed. It stands for all problems that hosts without weave would have as peers. */
+export function reportAllRemoved(view: ClusterView): RawFinding<'not-primed'> {
+  const added = addedElsewhere(view);
+  const lead =
+    added.length > 0 ? msg` ${hostsWithVerb(added, 'was', 'were')} added before, and may still run it.` : '';
+  return {
+    id: 'not-primed',
+    severity: 'info',
+    peers: [],
+    subject: ['all-removed'],
+    title: 'These hosts have left their cluster',
+    because: msg`Weave runs on none of them.${lead}`,
+    remedy:
+      'If the cluster has other peers, open it by one of them, and add that to "hosts" in your config. ' +
+      'If it was retired, take it out of your config and your monitoring.',
+  };
+}
 
 /** Reports peers on which weave runs, but doesn't answer. */
 export const reportHungPeers = (context: FindingContext) => {

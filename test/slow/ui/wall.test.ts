@@ -96,10 +96,28 @@ it('shows a retired cluster as such, to a console that stayed open and to a new 
     .map(plain)
     .join('\n');
   for (const shown of [screen(), opened]) {
-    expect(shown.split('\n')[0]).toContain('retired');
+    expect(shown.split('\n')[0]).toContain('all hosts were removed');
+    expect(shown).not.toContain('may still run it');
     expect(shown).not.toMatch(/✖|half removed|QUORUM|in PEERS again/);
   }
   expect([...alarms]).toEqual([]);
+});
+
+it('names a later peer, and offers no new cluster, once all hosts of a config were removed', async () => {
+  const site = await openSite({ peers: 2 });
+  const make = async (kind: 'add-peer' | 'remove-peer', target: string) =>
+    drive(await begin(openConsole(), { kind, target, reason: '' }), { expects: ['*'] });
+  await make('add-peer', h3);
+  for (const target of [h1, h2]) await make('remove-peer', target);
+  site.configured.splice(2);
+  const { session } = site.connect('bob', { interval: 2_000, readsAuditLogs: true });
+  await new Promise<void>((resolve) => site.world.after(30_000, resolve));
+  const [finding] = collectFindings(session.snapshot().view);
+  expect(finding).not.toHaveProperty('fix');
+  expect(finding).toMatchObject({
+    title: 'These hosts have left their cluster',
+    because: `Weave runs on none of them. ${h3} was added before, and may still run it.`,
+  });
 });
 
 describe('on a patch day', () => {
