@@ -110,6 +110,8 @@ export const REASONS = {
       'It has not run yet, because weave has no link to another peer. Unless the host reboots, it runs the hook once there is one.',
     'hook-early': 'It did not run, because %s is not back. Check that first: a retry waits for no unit.',
     'hook-undrained': 'The host is no longer drained, so weave was left alone. Try again.',
+    'hook-beside-weave':
+      'Weave runs or is about to start, as after a reboot, so the hook did not run. Stop weave there, and try again.',
     'hook-changed': 'The hook %s has changed since you confirmed it, so nothing ran. Try again.',
     'weave-silent': "Weave doesn't answer, so no unit was started, and no name or address restored.",
     'marks-unwritten': "The list of removed peers, %s, can't be written and is unchanged. Check its disk.",

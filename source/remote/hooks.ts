@@ -146,10 +146,11 @@ export const putBackCommand = (
   );
 
 /** Builds the command that begins the hook `patch`, if that still has this checksum. The hook outlives the command. */
-export const patchCommand = (host: HostConfig, occasion: Occasion, digest: string): Command<'changes'> =>
-  changes(PATCH_NAME, scripts.hooksPatch, [...setupArguments(host, occasion, PATCH_TIME), digest], 60_000, {
-    says: hookLine(host, 'patch', occasion),
-  });
+export function patchCommand(host: HostConfig, occasion: Occasion, digest: string): Command<'changes'> {
+  const [, , , unit = ''] = weaveSetupArguments(host);
+  const args = [...setupArguments(host, occasion, PATCH_TIME), digest, unit];
+  return changes(PATCH_NAME, scripts.hooksPatch, args, 60_000, { says: hookLine(host, 'patch', occasion) });
+}
 
 export const rebootCommand = (): Command<'changes'> =>
   changes('reboot', scripts.reboot, [], 30_000, { says: 'systemctl reboot' });

@@ -645,6 +645,11 @@ it.each([
     /anna sees (?:disable|reset) blocked/,
   ],
   [
+    'a host that reboots in its stop is not patched while weave starts',
+    'seed 12000977 peers 3 spares 0 hasty patient stale; 0s hooks all; 0s patches all 1s; 70s patch-day anna; ran:change#1+0.5s reboot receiver 12s',
+    "h3 ends anna's hook-patch with exit code 78",
+  ],
+  [
     'an old fault is warned of although the first poll of its host has failed',
     'seed 1 peers 3 sluggish; 0s drop-rule h3 200s; 70s restart anna h2; 70s cut anna h3 0s',
     'anna accepts: Traffic was already failing',

@@ -41,6 +41,8 @@ export class Machine {
   readonly kernel: Kernel;
   readonly #release: Release;
   #system: System;
+  /** Whether systemd has yet to start the unit after a boot. */
+  isStartQueued = false;
   dockerRuns = true;
   /** How many daemons of Docker it has had. */
   dockerGeneration = 1;
@@ -290,7 +292,11 @@ export class Machine {
     if (weaver && restartsAtBoot(weaver))
       this.world.after(500, () => this.world.launch(this.host.id, weaver.options, weaver.version));
     // A unit that requires weave starts it, even if it is disabled.
-    if (this.enabled || this.services.some(({ requiresWeave }) => requiresWeave))
-      this.world.after(1500, () => void this.#startWith(this.services.filter(({ isEnabled }) => isEnabled)));
+    this.isStartQueued = this.enabled || this.services.some(({ requiresWeave }) => requiresWeave);
+    if (!this.isStartQueued) return;
+    this.world.after(1500, () => {
+      this.isStartQueued = false;
+      void this.#startWith(this.services.filter(({ isEnabled }) => isEnabled));
+    });
   }
 }

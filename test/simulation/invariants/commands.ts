@@ -7,7 +7,7 @@ import type { Host } from '../world/host.ts';
 import type { Call } from '../world/job-script.ts';
 import { type Change, type History, lockFileOn, named } from './history.ts';
 import { isDrained } from './hooks.ts';
-import { patchJudge } from './patches.ts';
+import { judgePatchBegun, patchJudge } from './patches.ts';
 
 /** A person's yes to one command on one host. `command`: null for the later hosts of a group. */
 export type Permit = { readonly on: string | null; readonly command: Command | null };
@@ -149,6 +149,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         if (name.endsWith('-stop')) history.stopped.set(host, host.machine.host.weaver);
       },
       ran: ({ stdout, code }: Result) => {
+        if (name === PATCH_NAME && code === 0) judgePatchBegun(log, host);
         // The file stayed as it was, so nothing is half done.
         if (isFirst && code === 65) history.inFlight.delete(change.id);
         // A host that joins anew has its old name, and may die again.

@@ -16,8 +16,6 @@ export function patchJudge(log: Log) {
     const hasPassed = runs.some(({ code }) => code === 0);
     if (name === PATCH_NAME && hasPassed)
       log.violate('patched-once', `The hook patch ran again on ${host.id}.`);
-    if (name === PATCH_NAME && host.weaver)
-      log.violate('patched-once', `${host.id} was patched while weave ran.`);
     if (name === 'reboot' && !(hasPassed && host.machine.files.has(hostPaths.rebootRequired)))
       log.violate(
         'patched-once',
@@ -26,4 +24,10 @@ export function patchJudge(log: Log) {
     if (name !== PATCH_NAME && name !== 'reboot') return;
     log.count('commands', name);
   };
+}
+
+/** Judges a host on which the hook patch has just begun. */
+export function judgePatchBegun(log: Log, { id, weaver, machine }: Host): void {
+  if (weaver || machine.isStartQueued)
+    log.violate('patched-once', `${id} was patched while weave ran, or was about to.`);
 }

@@ -206,6 +206,8 @@ export const hookScripts: Readonly<Record<string, Script>> = {
   [PATCH_NAME]: (machine, args) => {
     const { files } = machine;
     if (args[4] !== digestOf(machine, 'patch')) return result(78, reason('hook-changed patch'));
+    if (machine.isStartQueued || machine.unit.active.startsWith('activ'))
+      return result(78, reason('hook-beside-weave'));
     files.write(PATCHED, `${changeIn(args)} running\n`, 0o600);
     hookState(machine).patching = runHook(machine, 'patch').then(({ code, stdout }) => {
       const ending = files.has(hostPaths.rebootRequired) ? 'needs-reboot' : 'ended';

@@ -269,6 +269,8 @@ const changeTour = async (by: 'script' | 'model') => {
     afterStartCommand(rooted, occasion, { awaitsUnits: false, needsLink }),
     patchCommand(rooted, occasion, 'changed'),
     patchCommand(rooted, occasion, patch),
+    unit.unitStop(peer),
+    patchCommand(rooted, occasion, patch),
   ])
     await step(command);
 

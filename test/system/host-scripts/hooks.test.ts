@@ -14,6 +14,7 @@ import {
   EXIT_UNLINKED,
   formatOccasion,
   INTERRUPT_LINE,
+  patchCommand,
   putBackCommand,
   withHooksAround,
 } from '../../../source/remote/hooks.ts';
@@ -39,7 +40,7 @@ function openHost(beforeStop = '', afterStart = '') {
     'systemd-run': 'exit 1',
     curl: 'case $* in */status/peers) cat peers ;; */status) echo "  Name: 0a:00:00:00:00:02(h2)" ;; esac',
     systemctl:
-      'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *sysinit*) cat sysinit ;; *) echo ActiveState=active ;; esac',
+      'case $* in *shop*) echo ActiveState=failed ;; *slow*) cat slow ;; *sysinit*) cat sysinit ;; *) cat unit 2>/dev/null || echo ActiveState=active ;; esac',
   });
   onTestFinished(remove);
   const root = realpathSync(folder);
@@ -408,4 +409,19 @@ it('keeps the debt when the folder of the hooks is deleted', async () => {
   run(stop());
   shell('rm -r etc/weave-console');
   expect(facts().debt).toMatchObject({ occasion, flaws: [{ kind: 'no-file' }] });
+});
+
+it.each([
+  ['runs while weave is stopped', 'ActiveState=inactive\nJob=', 0],
+  ['runs after a failed stop, with the Job=0 of an old systemd', 'Job=0\nActiveState=failed', 0],
+  ['does not run while the start of weave is queued', 'ActiveState=inactive\nJob=57', 78],
+  ['does not run while weave starts', 'ActiveState=activating\nJob=', 78],
+  ['does not run beside weave', 'ActiveState=active\nJob=', 78],
+])('the hook patch %s', async (_, unit, code) => {
+  const { peer, write, facts, run, read } = openHost();
+  write(hookPath('patch'), '#!/bin/sh\n', 0o755);
+  write('unit', unit);
+  const digest = facts().hooks.find(({ name }) => name === 'patch')?.digest ?? '';
+  expect(run(patchCommand(peer, occasion, digest)).status).toBe(code);
+  await expect.poll(() => read('patched')?.split('\n')[0]).toBe(code === 0 ? 'r1 ended' : undefined);
 });
