@@ -47,6 +47,8 @@ export type Maintenance = {
   readonly hosts: 'all' | readonly string[];
   /** Whether the hosts' settings may differ because of it. */
   readonly edits: boolean;
+  /** The title of the step that has failed, and waits for the operator. */
+  readonly failedStep?: string;
 };
 
 /** Returns the hosts that a change is about: its target and its new hosts. */

@@ -1,6 +1,6 @@
 import { hostsWithVerb } from '../base/text/formatting.ts';
 import { msg } from '../base/text/message.ts';
-import { describeWork } from '../cluster/describe/maintenance.ts';
+import { describeFailedStep, describeWork } from '../cluster/describe/maintenance.ts';
 import { hostsInMaintenance, isInMaintenance } from '../cluster/maintenance.ts';
 import { type FindingContext, findingAbout, type RawFinding } from './finding.ts';
 import { type FindingId, traitsOf } from './table.ts';
@@ -19,16 +19,33 @@ export function isPlanned(context: FindingContext, finding: RawFinding<FindingId
   return culprits.length > 0 ? culprits.every(isInTurn) : aliases.some(isInTurn);
 }
 
-/** Notes the hosts in maintenance. It stands for all that `isPlanned` hides. */
-export function reportMaintenance(context: FindingContext) {
+/**
+ * Notes the hosts in maintenance, or warns of a failed step. It stands for all that `isPlanned` hides. That stays hidden
+ * after a failure, since its advice would have a colleague repair a host that the change still holds.
+ */
+export function reportMaintenance(context: FindingContext): readonly RawFinding<FindingId>[] {
   if (!context.maintenance) return [];
   const hosts = [...hostsInMaintenance(context)];
+  const { failedStep, who } = context.maintenance;
+  const work = `${describeWork(context.maintenance)}.`;
+  if (failedStep)
+    return [
+      {
+        id: 'being-changed',
+        severity: 'warning',
+        subject: ['failed-step'],
+        peers: hosts,
+        title: 'A step of the change has failed',
+        because: `${describeFailedStep(failedStep)}. ${work}`,
+        remedy: `Talk to ${who} before you touch a host: the change still holds the lock.`,
+      },
+    ];
   return findingAbout(hosts, {
     id: 'being-changed',
     severity: 'info',
     subject: ['maintenance'],
     title: msg`${hostsWithVerb(hosts, 'is', 'are')} in maintenance`,
-    because: `${describeWork(context.maintenance)}.`,
+    because: work,
     remedy: 'This is planned work, and needs no repair.',
   });
 }

@@ -329,7 +329,7 @@ export const findingTable = {
   leftover: {},
   // Weave is still starting, or runs without address allocation. Remedy: Read its log.
   'not-ready': { isSymptom: true },
-  // A host is [in maintenance](lock.md#what-others-see), or is finishing a restart by itself. Remedy: Wait.
+  // A host is [in maintenance](lock.md#what-others-see) or restarting, or a step has failed. Remedy: Wait.
   'being-changed': { isSymptom: true },
 } as const satisfies Record<string, Traits>;
 

@@ -34,6 +34,8 @@ const activity = z
     since: z.iso.datetime(),
     /** Whether the change has begun to write files. */
     edits: z.boolean(),
+    /** The title of the step that has failed, until the operator decides how to go on. */
+    failedStep: cleanText(200).optional(),
   })
   .readonly();
 

@@ -1,8 +1,8 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-update.ts';
-import { commandOf, stepHosts } from '../steps/step.ts';
+import { allSteps, currentStep } from '../engine/run-update.ts';
+import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import { hostsOfTurns, isRestart, ownSteps, type Turn, turnHosts } from '../steps/turn.ts';
 
 // Tells what a change is doing to the cluster at its current step, so that nobody takes that for a fault.
@@ -47,3 +47,7 @@ export const hasBegunToEdit = (run: Run): boolean =>
   allSteps(run)
     .slice(0, run.at + 1)
     .some((step) => commandOf(step)?.file !== undefined);
+
+/** Returns the current step if it has failed. */
+export const failedStepOf = (run: Run): Step | undefined =>
+  run.phases[run.at]?.phase === 'failed' ? currentStep(run) : undefined;

@@ -10,6 +10,9 @@ const MAX_NAMES_LENGTH = 20;
 export const describeWork = ({ who, since, title, position, reason }: Maintenance): string =>
   `${who} since ${since.slice(11, 16)} UTC: ${title}${position && `, ${position}`}${reason && ` (${reason})`}`;
 
+export const describeFailedStep = (title: string): string =>
+  `"${title}" has failed, and waits for the operator`;
+
 /** Returns the headline for planned work; null if there is none that has a host out of service or edits files. */
 export function maintenanceHeadline(view: ClusterView): StatusText | null {
   const hosts = [...hostsInMaintenance(view)];

@@ -4,6 +4,7 @@ import { allSteps, currentStep, type RunUpdate } from '../../change/engine/run-u
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { transition } from '../../change/engine/transition.ts';
 import { changeEnding } from '../../change/history/outcome.ts';
+import { failedStepOf } from '../../change/tasks/current-turn.ts';
 import { leavesTrafficAlone } from '../../change/turn/proof.ts';
 import type { LockStep } from '../../lock/record.ts';
 import type { LockReport } from '../../lock/report.ts';
@@ -181,8 +182,10 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   /** Passes an event to the engine, a pure state machine, and performs the effects that it asks for. */
   const dispatch = createSerialHandler((event: RunEvent) => {
     const [after, effects] = transition(run, event, clock.now());
+    const isFailureNews = failedStepOf(after)?.id !== failedStepOf(run)?.id;
     run = after;
     for (const effect of effects) perform(effect, event.kind === 'retry');
+    if (isFailureNews && run.ended === null) announcer.refresh();
   }, publish);
 
   const unsubscribeFromLock = changing?.lock.subscribe((report) => {

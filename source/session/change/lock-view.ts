@@ -8,6 +8,7 @@ import {
   runningChange,
 } from '../../change/procedures/index.ts';
 import { changedHosts, changesMembers, type Maintenance } from '../../cluster/cluster-view.ts';
+import { describeFailedStep } from '../../cluster/describe/maintenance.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LockEvidence } from '../../lock/consent.ts';
@@ -129,7 +130,7 @@ const titleOfRecord = ({ procedure, target, newHosts, step }: LockRecord, nameOf
 /** Returns the work of the change whose console holds the lock with this record. */
 export function maintenanceOfRecord(record: LockRecord): Maintenance {
   const { procedure, target, addresses = changedHosts(record), who, reason, startedAt, step } = record;
-  const { turn = [], since = startedAt, edits = false } = step?.activity ?? {};
+  const { turn = [], since = startedAt, edits = false, failedStep } = step?.activity ?? {};
   // A dead peer has no turn, since no command reaches it.
   const named = changesMembers(runningChange(procedure, target)) ? addresses : [];
   return {
@@ -141,6 +142,7 @@ export function maintenanceOfRecord(record: LockRecord): Maintenance {
     since,
     hosts: turn === 'all' ? turn : [...new Set([...named, ...turn])],
     edits,
+    failedStep,
   };
 }
 
@@ -252,8 +254,11 @@ export const lockLine = (view: LockView, names: Names & { readonly host: HostNam
   switch (view.kind) {
     case 'free':
       return 'lock free';
-    case 'held':
-      return hasKnownOwner(view) ? `locked ${details(view)}` : `locked: ${describeUnnamedHolder(view)}`;
+    case 'held': {
+      if (!hasKnownOwner(view)) return `locked: ${describeUnnamedHolder(view)}`;
+      const { failedStep } = maintenanceOfRecord(view.record);
+      return `locked ${details(view)}${failedStep ? `; ${describeFailedStep(failedStep)}` : ''}`;
+    }
     case 'left-behind':
       return `UNFINISHED CHANGE ${details(view)}`;
     case 'broken':

@@ -28,6 +28,8 @@ export type StepAnnouncer = {
   readonly announce: (step: string, sent: LockStep['sent']) => Promise<boolean>;
   /** Writes the step after a delay, unless another write comes first. The first step of a change or a rollback is not delayed. */
   readonly announceLater: (step: string, sent: LockStep['sent']) => void;
+  /** Writes the latest step once more after a delay, for news that only those who watch need. */
+  readonly refresh: () => void;
   /** Cancels a delayed write. */
   readonly cancel: () => void;
   /**
@@ -75,15 +77,20 @@ export const createStepAnnouncer = (
     return isWritten;
   };
 
+  const announceLater: StepAnnouncer['announceLater'] = (step, sent) => {
+    cancelDelayed?.();
+    latestStep = [step, sent];
+    cancelDelayed = clock.after(
+      current().run.at === 0 || step === ROLLBACK_CHECK_ID ? 0 : announceDelay,
+      () => void announce(step, sent),
+    );
+  };
+
   return {
     announce,
-    announceLater: (step, sent) => {
-      cancelDelayed?.();
-      latestStep = [step, sent];
-      cancelDelayed = clock.after(
-        current().run.at === 0 || step === ROLLBACK_CHECK_ID ? 0 : announceDelay,
-        () => void announce(step, sent),
-      );
+    announceLater,
+    refresh: () => {
+      if (latestStep !== null && cancelDelayed === null) announceLater(...latestStep);
     },
     cancel: () => cancelDelayed?.(),
     flush: async () => {

@@ -57,8 +57,8 @@ export function createMaintenanceTracker(clock: Clock) {
       // The next change may follow before the lock was seen free.
       const isLast = before?.id !== running?.id;
       if (!before || (!isLast && `${before.hosts}` === `${running?.hosts}`)) return { isNews };
-      // Its last steps may have edited files since the lock was read.
-      const over = { work: { ...before, edits: before.edits || isLast }, at, isLast };
+      // Its last steps may have edited files since the lock was read. None of them waits for the operator any more.
+      const over = { work: { ...before, edits: before.edits || isLast, failedStep: undefined }, at, isLast };
       ended = [...ended, over];
       return { isNews, over };
     },

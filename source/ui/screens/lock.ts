@@ -7,6 +7,7 @@ import {
 } from '../../change/describe/record.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
+import { describeFailedStep } from '../../cluster/describe/maintenance.ts';
 import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
@@ -73,6 +74,8 @@ function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held
   // The handover lists the steps for whoever may resume. The first one that isn't surely done is the current one.
   const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
   const [currentStep] = [...mayHaveRun, ...notDone];
+  const failedStep = view.record?.step?.activity?.failedStep;
+  const progress = failedStep ? describeFailedStep(failedStep) : currentStep && `now: ${currentStep}`;
   const advice =
     view.whose === 'this-console'
       ? 'You hold the lock: w shows your change'
@@ -83,7 +86,7 @@ function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held
     lines: [
       ...headline(advice),
       ...lockedChange(view.record),
-      ...(currentStep === undefined ? [] : detail(`now: ${currentStep}`)),
+      ...(progress ? detail(progress) : []),
       ...detail(view.notice ? describeUnnamedHolder(view) : `active ${lastActive(view.evidence)}`),
       blank,
       ...paragraph(

@@ -5,9 +5,10 @@ import { toDocument, toMeasured, withRunningChange } from '../../../source/cli/s
 import { withoutMaintenance } from '../../../source/cluster/maintenance.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { formatMetrics } from '../../../source/findings/metrics.ts';
-import type { LockView } from '../../../source/session/change/lock-view.ts';
+import { type LockView, lockLine } from '../../../source/session/change/lock-view.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import { summarizeCluster } from '../../../source/session/overview/summary.ts';
+import { installHook } from '../../simulation/world/hook-scripts.ts';
 import { addresses, begin } from '../../support/change/change-test.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
 import { frame, plain } from '../../support/screens/scenes.ts';
@@ -103,8 +104,9 @@ it('shows a retired cluster as such, to a console that stayed open and to a new 
 });
 
 describe('on a patch day', () => {
-  async function patchDay() {
+  async function patchDay(hook?: string) {
     const wall = await openWall({ peers: 5 });
+    if (hook) installHook(wall.site.demo.testbed.machine('h1'), 'patch', hook);
     const console = openConsole();
     const request = {
       kind: 'restart-all',
@@ -155,6 +157,31 @@ describe('on a patch day', () => {
     expect(screen().split('\n')[0]).toMatch(/[▲✖] (No answer from h3|h3 is down) /);
     await pass(90_000);
     expect(screen()).toMatch(/✖ h3 is down .*━ 1 finding ━/s);
+  });
+
+  it('tells of a failed step for as long as it waits for the operator', async () => {
+    const { site, console, change, pass, shows, screen, status, alarms } = await patchDay('exit 100');
+    await confirm(change, `stop:${h1}`, { group: true });
+    await shows(/▲ A step of the change has failed .*h1 +· in maintenance/s);
+    const read = await status();
+    const { findings } = toDocument(read);
+    expect(findings).toMatchObject([{ id: 'being-changed', severity: 'warning', peers: [h1] }]);
+    expect(JSON.stringify(findings)).not.toMatch(/planned work|systemctl/);
+    expect(checkResult([{ summary: summarizeCluster(read), view: read.view }]).code).toBe(1);
+    const failure = /"Run the hook patch on h1.*" has failed, and waits for the operator/;
+    expect(lockLine(read.lock, { host: String })).toMatch(failure);
+    const model = { ...console.session.snapshot(), view: read.view };
+    const lockScreen = frame({ model, at: { screen: 'lock' }, lock: { view: read.lock } }, 140, 40).map(
+      plain,
+    );
+    expect(lockScreen.join('\n')).toMatch(failure);
+
+    installHook(site.demo.testbed.machine('h1'), 'patch', 'true');
+    change.send({ kind: 'retry' });
+    await asked(change, `patch:${h1}`);
+    await pass(15_000);
+    expect(screen()).toMatch(/^ \S+ +· h1 in maintenance/);
+    expect([...alarms]).toEqual(['being-changed: A step of the change has failed']);
   });
 
   it('reports a host whose stop was only asked about', async () => {
