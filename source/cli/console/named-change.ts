@@ -52,6 +52,7 @@ const notStarted = {
   blocked: { code: exitCode.degraded, why: 'a check blocks it' },
   stale: { code: exitCode.degraded, why: 'it differs from the reviewed plan' },
   refused: { code: exitCode.usage, why: "it isn't possible as it was asked for" },
+  closed: { code: exitCode.unfinished, why: 'the lock of another change closed its plan' },
   cancelled: { code: exitCode.unfinished, why: 'you cancelled it' },
 };
 
@@ -77,14 +78,19 @@ export const followNamedChange = (service: ChangeService, opening: Opening) => {
   let isRefused = false;
   let lock: LockView | null = null;
   let wasLocked = false;
+  const isLockedNow = () => lock !== null && isLocked(lock);
+  const closedByLock = new Set<StartResult>();
   const note = (how: Attempt['how'], asked: Asked, result: StartResult): StartResult => {
     attempts.push({ how, asked, result });
+    // The screens close a plan as soon as they see a lock, so no person has cancelled one that ends under it.
+    if (how === 'plan' && result.ok)
+      void result.maintenance.ended.then(() => isLockedNow() && closedByLock.add(result));
     return result;
   };
 
   const whyNotStarted = (last: Attempt | undefined, view: ClusterView): Reason => {
-    if (lock !== null && isLocked(lock)) return 'locked';
-    if (last) return judgeAttempt(last);
+    if (isLockedNow()) return 'locked';
+    if (last) return closedByLock.has(last.result) ? 'closed' : judgeAttempt(last);
     if (isRefused) return 'refused';
     const isNothingToResume = opening.resumes && lock?.kind === 'free' && !wasLocked;
     const isNothingToSync =

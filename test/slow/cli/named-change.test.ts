@@ -206,3 +206,19 @@ describe('the exit code of a command that names a change', () => {
     if (code !== 0) expect(summary.lines).not.toEqual([]);
   });
 });
+
+it.each([
+  ['the lock of another change closed its plan', false],
+  ['you cancelled it', true],
+])('says after the resume of another change: %s', async (why, isCancelledFirst) => {
+  const { anna, pause, cancel, finish, quit } = await open(names(restart(h3)));
+  if (isCancelledFirst) await cancel(restart(h3));
+  await pause(openConsole('ben'));
+  await anna.service.lock();
+  // The screens close a plan in the same way as a person does.
+  if (!isCancelledFirst) await cancel(restart(h3));
+  await finish(await resume(anna));
+  await anna.service.lock();
+  const { lines, code } = quit();
+  expect([lines[0], code]).toEqual([`restart was not started: ${why}.`, 7]);
+});
