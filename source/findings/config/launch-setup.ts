@@ -9,7 +9,7 @@ import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
 import { formatLocation } from '../../host/files/unit-directives.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isHalfStarted, isRunning } from '../../host/peer-state.ts';
+import { isHalfStarted, isRunning, wasRead } from '../../host/peer-state.ts';
 import { groupObstacles } from '../../host/startup/obstacle.ts';
 import {
   adoptionObstacle,
@@ -116,9 +116,11 @@ export const reportUneditableLists = (context: FindingContext) => {
   );
   const areAllEditable =
     adoptionObstacles.length === 0 && manualObstacles.length === 0 && !peers.some(unsupportedPlatformOf);
+  // A peer that was just found may have the complete list, as one does that is half added.
+  const areAllRead = peers.every((peer) => wasRead(peer) || context.changing.includes(peer.id));
   // Even editable lists need `adopt` if none of them is complete.
   const reasonsToAdopt =
-    areAllEditable && lacksFullList(context)
+    areAllEditable && areAllRead && lacksFullList(context)
       ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }]
       : adoptionObstacles;
   return [...adviseManualFixes(manualObstacles), ...adviseAdoption(reasonsToAdopt)];

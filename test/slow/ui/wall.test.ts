@@ -86,6 +86,24 @@ it.each(Object.entries(changes))('shows no alarm during or after %s', async (_, 
   expect(screen().split('\n')[0]).toContain('✔ healthy');
 });
 
+it('advises no adoption while it has yet to read a new host that its config lacks', async () => {
+  const site = await openSite({ peers: 3 });
+  const { session } = site.connect('wall', { interval: 2_000, configured: [h1, h2, h3] });
+  const ids = new Set<string>();
+  session.subscribe(() => {
+    for (const { id } of collectFindings(session.snapshot().view)) ids.add(id);
+  });
+  await new Promise<void>((resolve) => site.world.after(30_000, resolve));
+  const change = await begin(openConsole(), { kind: 'add-peer', target: h4, newHosts: [h5], reason: '' });
+  const isHalfAdded = () => change.snapshot().steps[change.snapshot().run.at]?.id === `launch:${h5}`;
+  await drive(change, {
+    expects: ['*'],
+    onReady: () => void (isHalfAdded() && change.send({ kind: 'pause' })),
+  });
+  await eventually(() => expect(ids).toContain('list-drift'));
+  expect(ids).not.toContain('not-uniform');
+});
+
 it('shows a retired cluster as such, to a console that stayed open and to a new one', async () => {
   const { site, alarms, pass, screen } = await openWall({ peers: 3 });
   for (const target of [h2, h3, h1])
