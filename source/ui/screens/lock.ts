@@ -39,17 +39,19 @@ function lastActive(evidence: readonly LockEvidence[]): string {
     : formatTimeAgo(Math.min(...secondsSinceHeartbeats) * 1000);
 }
 
-/** Says whether a command of the unfinished change still runs on a peer. */
+/** Says whether a command of the unfinished change still runs on a peer; null if there is nothing to say. */
 function describeRunningCommand(
   view: ClusterView,
   record: LockRecord,
   evidence: readonly LockEvidence[],
-): string {
+): string | null {
   if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
   const unreadPeers = evidence.filter(({ lease }) => lease === null).map(({ peer }) => peer);
   const hostsWithoutEvidence = changedHosts(record).filter((id) => !evidence.some(({ peer }) => peer === id));
   const unknown = [...unreadPeers, ...hostsWithoutEvidence];
   if (unknown.length === 0) return 'no command is running on any peer';
+  // The record has each command before it goes out. `sent` also covers the hooks around a step.
+  if (record.step?.sent !== 'this' && handoverFromLock(record).mayHaveRun.length === 0) return null;
   const names = unknown.map((id) => hostDisplayName(view, id)).join(' ');
   return `not known whether a command still runs on ${names}`;
 }
@@ -107,6 +109,7 @@ function describeUnfinishedChange(
   const { record, evidence } = view;
   const minorityWarning = minorityRecordWarning(record, evidence);
   const handover = handoverFromLock(record);
+  const runningCommand = describeRunningCommand(context.model.view, record, evidence);
   return {
     title: 'unfinished change',
     tone: 'critical',
@@ -115,7 +118,7 @@ function describeUnfinishedChange(
       ...lockedChange(record),
       ...(minorityWarning === null ? [] : detail(minorityWarning)),
       ...detail(`last active ${lastActive(evidence)}`),
-      ...detail(describeRunningCommand(context.model.view, record, evidence)),
+      ...(runningCommand === null ? [] : detail(runningCommand)),
       blank,
       ...facts([...progressFacts(handover), ...warningFacts(handover.accepted)]),
     ],

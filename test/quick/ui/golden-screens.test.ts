@@ -85,6 +85,18 @@ it('warns of an unfinished change that one peer alone has: it may have made that
 });
 
 it.each([
+  ['earlier', false],
+  ['this', true],
+] as const)('doubts an unread host only if a command may run: sent %s', (sent, isDoubted) => {
+  const { view } = shown('lock-unfinished').lock ?? {};
+  if (view?.kind !== 'left-behind' || !view.record.step) throw new Error('there is no unfinished change');
+  const handover = { people: [], done: [], skipped: [], mayHaveRun: [], notDone: [], accepted: [] };
+  const record = { ...view.record, step: { ...view.record.step, sent, handover } };
+  const lines = frame({ ...shown('lock-unfinished'), lock: { view: { ...view, record } } }, 140, 40);
+  expect(lines.map(plain).join('\n').includes('not known whether a command still runs')).toBe(isDoubted);
+});
+
+it.each([
   ['CJK', '宇宙船宇宙船'],
   ['emoji', '👩‍👩‍👧‍👦🚀'],
   ['300 characters', 'x'.repeat(300)],
