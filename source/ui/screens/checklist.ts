@@ -151,7 +151,8 @@ function hostsPane(
     turns.findLastIndex(({ phase }) => phase !== 'waiting'),
   );
   const top = windowTop(current - Math.floor(page / 2), current, page, lines.length);
-  const notes = [frame.reason, lines.length > page ? `and ${lines.length - page} more` : ''].filter(Boolean);
+  const hidden = lines.length > page ? `${plural(lines.length - page, 'host')} not shown` : '';
+  const notes = [frame.reason, hidden].filter(Boolean);
   return {
     ...thinPane(frame.title, width, lines.slice(top, top + page)),
     footer: notes.length === 0 ? [] : line(` ${notes.join(', ')} `, 'dim'),

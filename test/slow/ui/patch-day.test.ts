@@ -81,6 +81,12 @@ it('goes through an unannounced reboot, an announced one and other work, without
     await expect(text).toMatchFileSnapshot(`../../golden/screens/patch-day-${name}.txt`);
 });
 
+it('says beside the ticket how many hosts have no room in the list', async () => {
+  const { stop, screen } = await patchDay(12);
+  await stop(h1);
+  expect(screen()).toMatch(/─ CHG-77, \d+ hosts not shown ─/);
+});
+
 it('takes a reboot during the stop for a power cut, and not for the work', async () => {
   const { site, change, fault } = await patchDay();
   const unsubscribe = change.subscribe(() => {
