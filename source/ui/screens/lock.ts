@@ -7,6 +7,7 @@ import {
 } from '../../change/describe/record.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
+import { describeFailedStep } from '../../cluster/describe/maintenance.ts';
 import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts';
@@ -38,17 +39,19 @@ function lastActive(evidence: readonly LockEvidence[]): string {
     : formatTimeAgo(Math.min(...secondsSinceHeartbeats) * 1000);
 }
 
-/** Says whether a command of the unfinished change still runs on a peer. */
+/** Says whether a command of the unfinished change still runs on a peer; null if there is nothing to say. */
 function describeRunningCommand(
   view: ClusterView,
   record: LockRecord,
   evidence: readonly LockEvidence[],
-): string {
+): string | null {
   if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
   const unreadPeers = evidence.filter(({ lease }) => lease === null).map(({ peer }) => peer);
   const hostsWithoutEvidence = changedHosts(record).filter((id) => !evidence.some(({ peer }) => peer === id));
   const unknown = [...unreadPeers, ...hostsWithoutEvidence];
   if (unknown.length === 0) return 'no command is running on any peer';
+  // The record has each command before it goes out. `sent` also covers the hooks around a step.
+  if (record.step?.sent !== 'this' && handoverFromLock(record).mayHaveRun.length === 0) return null;
   const names = unknown.map((id) => hostDisplayName(view, id)).join(' ');
   return `not known whether a command still runs on ${names}`;
 }
@@ -73,6 +76,8 @@ function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held
   // The handover lists the steps for whoever may resume. The first one that isn't surely done is the current one.
   const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
   const [currentStep] = [...mayHaveRun, ...notDone];
+  const failedStep = view.record?.step?.activity?.failedStep;
+  const progress = failedStep ? describeFailedStep(failedStep) : currentStep && `now: ${currentStep}`;
   const advice =
     view.whose === 'this-console'
       ? 'You hold the lock: w shows your change'
@@ -83,7 +88,7 @@ function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held
     lines: [
       ...headline(advice),
       ...lockedChange(view.record),
-      ...(currentStep === undefined ? [] : detail(`now: ${currentStep}`)),
+      ...(progress ? detail(progress) : []),
       ...detail(view.notice ? describeUnnamedHolder(view) : `active ${lastActive(view.evidence)}`),
       blank,
       ...paragraph(
@@ -104,6 +109,7 @@ function describeUnfinishedChange(
   const { record, evidence } = view;
   const minorityWarning = minorityRecordWarning(record, evidence);
   const handover = handoverFromLock(record);
+  const runningCommand = describeRunningCommand(context.model.view, record, evidence);
   return {
     title: 'unfinished change',
     tone: 'critical',
@@ -112,7 +118,7 @@ function describeUnfinishedChange(
       ...lockedChange(record),
       ...(minorityWarning === null ? [] : detail(minorityWarning)),
       ...detail(`last active ${lastActive(evidence)}`),
-      ...detail(describeRunningCommand(context.model.view, record, evidence)),
+      ...(runningCommand === null ? [] : detail(runningCommand)),
       blank,
       ...facts([...progressFacts(handover), ...warningFacts(handover.accepted)]),
     ],
