@@ -93,11 +93,17 @@ export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): rea
 const heading = ({ title, result, opened }: ChangeRecord): string =>
   `${title} in ${opened.cluster}: ${result}`;
 
-/** Returns the steps of a change, with its pauses and resumes, in order of time. Only the latter have a `text`. */
-const timeline = ({ steps, turns, opened }: ChangeRecord) => {
+/** A single line between the steps of a timeline: a pause, a resume, or a failed attempt at a step. */
+type TimelineEvent = { readonly at: string; readonly text: string; readonly result?: string };
+
+/** Returns the steps and events of a change in order of time. */
+const timeline = ({ steps, turns, opened }: ChangeRecord): readonly (RecordedStep | TimelineEvent)[] => {
   // The first entry of a new change is its start, which the summary rows have already.
   const pausesAndResumes = opened.how === 'new' ? turns.slice(1) : turns;
-  return [...steps, ...pausesAndResumes].sort((a, b) => a.at.localeCompare(b.at));
+  const failures = steps.flatMap(({ title, earlierFailures }) =>
+    earlierFailures.map((failure) => ({ ...failure, text: title })),
+  );
+  return [...failures, ...steps, ...pausesAndResumes].sort((a, b) => a.at.localeCompare(b.at));
 };
 
 type Confirmed = RecordedStep['confirmed'][number];
@@ -177,7 +183,10 @@ export function changePage(record: ChangeRecord): readonly string[] {
   if (record.problems) lines.push(...record.problems.lines.map(formatLine), '');
   if (record.notChecked.length > 0) lines.push(...record.notChecked, '');
   for (const entry of timeline(record)) {
-    if ('text' in entry) lines.push(`${formatRecordTime(record, entry.at)}  ${entry.text}`);
+    if ('text' in entry)
+      lines.push(
+        `${formatRecordTime(record, entry.at)}  ${entry.text}${entry.result ? `: ${entry.result}` : ''}`,
+      );
     else lines.push(...stepLines(record, entry));
   }
   if (record.undo.length > 0) lines.push('', 'Undo', ...record.undo.map((line) => `  ${formatLine(line)}`));
@@ -237,11 +246,11 @@ const markdownBlock = (title: string, lines: readonly string[]): readonly string
   '',
 ];
 
-/** Formats the steps, pauses and resumes of a change as a table. */
+/** Formats the steps and events of a change as a table. */
 function markdownTimeline(record: ChangeRecord): readonly string[] {
   const rows = timeline(record).map((entry) => {
     const time = formatRecordTime(record, entry.at);
-    if ('text' in entry) return markdownRow(time, markdownText(entry.text), '');
+    if ('text' in entry) return markdownRow(time, markdownText(entry.text), markdownText(entry.result ?? ''));
     const step = [markdownText(entry.title), ...entry.commands.map(codeSpan)].join('<br>');
     const result = [entry.result, ...verificationLines(entry)].map(markdownText).join('<br>');
     return markdownRow(time, step, result);

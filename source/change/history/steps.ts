@@ -23,6 +23,8 @@ export type RecordedStep = {
   /** The title with its hosts as data. */
   readonly heading: Message;
   readonly result: string;
+  /** Its failures that `result` no longer tells, since the step was then retried, skipped or done by hand. */
+  readonly earlierFailures: readonly { readonly at: string; readonly result: string }[];
   /** Whether the step succeeded, or was skipped on purpose. */
   readonly fine: boolean;
   /** Whether it was carried out and verified on at least one host, and every host that it reached has a result. */
@@ -197,6 +199,9 @@ const buildRecordedStep = (
     title: say(heading),
     heading,
     result: summarizeResults(latest, fine) || textWithoutResults,
+    earlierFailures: results
+      .filter((result) => result.entry.kind === 'not-verified' && !latest.includes(result))
+      .map(({ at, text }) => ({ at, result: text })),
     fine,
     wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
@@ -243,5 +248,8 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
   // The plan leaves out what needs no change, too.
   return steps
     .map(({ title, entries }) => buildRecordedStep(title, entries, reader))
-    .filter(({ result, hosts }) => result !== NO_CHANGE_NEEDED || hosts.length > 0);
+    .filter(
+      ({ result, hosts, earlierFailures }) =>
+        result !== NO_CHANGE_NEEDED || hosts.length > 0 || earlierFailures.length > 0,
+    );
 };

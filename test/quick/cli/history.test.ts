@@ -157,6 +157,24 @@ it.each<[string, readonly Line[], RegExp]>([
   expect(pageOf(log(...lines))).toMatch(text);
 });
 
+const failed: Line = { kind: 'not-verified', step: 's', why: 'exit code 100', because: [] };
+it.each<[string, readonly Line[], string]>([
+  ['retried', [arrived('s', 'S'), intent('s', 'x'), verified('s')], 'done'],
+  ['skipped', [{ kind: 'skipped', step: 's', check: '', reason: 'later' }], 'skipped: later'],
+  ['done by hand', [verified('s', true)], 'no change needed'],
+])('keeps the failure of a step that was then %s', (_, sequel, result) => {
+  const entries = log(opened, arrived('s', 'S'), failed, ...sequel);
+  expect(pageOf(entries)).toMatch(new RegExp(`\n03:02:02  S: failed: exit code 100\n\\S+  S: ${result}`));
+  expect(pageOf(entries, changeMarkdown)).toContain('| 03:02:02 | S | failed: exit code 100 |\n');
+});
+
+it('tells each failure of a step once', () => {
+  expect(pageOf(log(...started, failed, intent('s', 'x'), failed)).match(/\S+(?= {2}S: failed)/g)).toEqual([
+    '03:02:03',
+    '03:02:05',
+  ]);
+});
+
 const ticket = 'https://corp.example/nav_to.do?uri=a.do?sys_id=9d3f#notes';
 it.each([
   ['a link', ticket, `<${ticket}>`],
