@@ -7,6 +7,7 @@ import { type ChangeEnding, leftToDo, MAX_NOTE_UNDO } from '../../lock/note.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isRollingBack } from '../saved-state.ts';
+import { workOn } from '../steps/host-work.ts';
 import { type Step, stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
 import { runNames } from '../tasks/titles.ts';
@@ -36,9 +37,25 @@ const undoOfStep = (step: Step, run: Run, log: readonly JournalEntry[]) => {
   return stepUndo(step, run.context);
 };
 
+/**
+ * Returns how to undo the updates of a maintenance with the hook `patch`, which outlast its restarts. After a resume,
+ * only the saved work tells of a hook that failed and was then skipped.
+ */
+const updateUndos = (run: Run): readonly Message[] =>
+  mergeUndos(
+    allSteps(run).flatMap((step) => {
+      const { id, on, stage } = step;
+      if (stage !== 'update' || on === null) return [];
+      const mayBeUpdated = run.sent.has(id) || (workOn(run.saved, on)?.work ?? 'none') !== 'none';
+      return mayBeUpdated ? { ...stepUndo(step, run.context), on } : [];
+    }),
+  );
+
 /** Returns how to undo a finished change as a whole; undefined if the undos of the logged commands are enough. */
 export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Message[] | undefined => {
   if (isRollingBack(run)) return [nothingToUndo('the change was rolled back').text];
+  const updates = updateUndos(run);
+  if (updates.length > 0) return updates;
   const { undo: ownUndo } = run.procedure;
   const lost = leftOutSubjects(run);
   if (ownUndo !== undefined)

@@ -60,6 +60,7 @@ async function patchDay({ peers = 3, reboots = 'h2', byHand = '', hook = ['sleep
     reaches: (place: string, of = change) => eventually(() => expect(phaseOf(of)).toBe(place)),
     screen: () => steadyScreen(console, change),
     work: (of = change) => buildChangeRecord(of.snapshot().log)?.work,
+    undo: (of = change) => buildChangeRecord(of.snapshot().log)?.undo.map(({ text }) => text),
   };
 }
 
@@ -72,7 +73,10 @@ async function resume({ service }: TestConsole): Promise<ActiveChange> {
 }
 
 it('patches five hosts on two answers, and reboots those that ask for it', async () => {
-  const { change, runs, reboots, reaches, screen, work } = await patchDay({ peers: 5, reboots: 'h1 h3 h4' });
+  const { change, runs, reboots, reaches, screen, work, undo } = await patchDay({
+    peers: 5,
+    reboots: 'h1 h3 h4',
+  });
   const screens = new Map([['question', screen()]]);
   expect(screen()).not.toContain('without asking');
   await confirm(change, `stop:${h1}`, { group: true });
@@ -91,6 +95,7 @@ it('patches five hosts on two answers, and reboots those that ask for it', async
     'h1 h3 h4: patched by the hook, rebooted, kernel 6.1.0-40-amd64 to 6.1.0-41-amd64',
     'h2 h5: patched by the hook, not rebooted, kernel 6.1.0-40-amd64 as before',
   ]);
+  expect(undo()).toEqual(['Take the update back with the package manager of h1 h2 h3 h4 h5.']);
   for (const [name, text] of screens)
     await expect(text).toMatchFileSnapshot(`../../golden/screens/patch-hook-${name}-80x24.txt`);
 });
@@ -142,6 +147,20 @@ it('lets a person do the work of a hook that has failed', async () => {
     [0, 0, 0],
     'h2: worked on by hand, not rebooted, kernel 6.1.0-40-amd64 as before',
   ]);
+});
+
+it('tells a colleague who finishes how to undo the hook wherever it ran, even if it failed', async () => {
+  const { console, change, undo, reaches } = await failedOnSecondHost();
+  change.send({ kind: 'skip', reason: 'by hand' });
+  await asked(change, `work:${h2}`);
+  change.send({ kind: 'work-done' });
+  await reaches(`start:${h2} ready`);
+  await confirm(change, `start:${h2}`, { group: true });
+  await reaches(`stop:${h3} ready`);
+  await console.close();
+  const resumed = await resume(openConsole('ben'));
+  expect((await drive(resumed, { confirmsGroups: true })).how).toBe('finished');
+  expect(undo(resumed)).toEqual(['Take the update back with the package manager of h1 h2 h3.']);
 });
 
 it('waits for a person on a host without the hook', async () => {
