@@ -83,6 +83,8 @@ const withoutOpenEnds = (record: ChangeRecord): ChangeRecord => ({
   ...record,
   ...record.settled,
   lacksLaterSteps: true,
+  steps: record.steps.filter(({ hasBegun }) => hasBegun),
+  turns: [...record.turns, { at: record.endedAt, text: 'This log ends here' }],
   work: [],
   stillStopped: [],
   remaining: [],

@@ -27,6 +27,8 @@ export type RecordedStep = {
   readonly earlierFailures: readonly { readonly at: string; readonly result: string }[];
   /** Whether the step succeeded, or was skipped on purpose. */
   readonly fine: boolean;
+  /** Whether the log has more of it than that the change arrived there. */
+  readonly hasBegun: boolean;
   /** Whether it was carried out and verified on at least one host, and every host that it reached has a result. */
   readonly wasDone: boolean;
   /** Whether it was skipped on at least one host. */
@@ -203,6 +205,7 @@ const buildRecordedStep = (
       .filter((result) => result.entry.kind === 'not-verified' && !latest.includes(result))
       .map(({ at, text }) => ({ at, result: text })),
     fine,
+    hasBegun: results.length + sent.length > 0,
     wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
     isHostWork: latest.some(({ step }) => step.split(':')[0] === WORK_STEP_ID),
@@ -245,9 +248,11 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
       steps.at(-1)?.entries.push(...entries);
     }
   }
+  // A step that has not begun is left out if the change got further, since another console may have run it.
   // The plan leaves out what needs no change, too.
   return steps
     .map(({ title, entries }) => buildRecordedStep(title, entries, reader))
+    .filter(({ hasBegun }, index) => hasBegun || index === steps.length - 1)
     .filter(
       ({ result, hosts, earlierFailures }) =>
         result !== NO_CHANGE_NEEDED || hosts.length > 0 || earlierFailures.length > 0,

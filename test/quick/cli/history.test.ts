@@ -175,6 +175,11 @@ it('tells each failure of a step once', () => {
   ]);
 });
 
+it('does not call a step not started that a colleague ran between two sessions of this log', () => {
+  const back = log(opened, arrived('a', 'A'), { ...opened, how: 'resumed' }, arrived('b', 'B'));
+  expect(pageOf(back).match(/\w+: not started/g)).toEqual(['B: not started']);
+});
+
 const ticket = 'https://corp.example/nav_to.do?uri=a.do?sys_id=9d3f#notes';
 it.each([
   ['a link', ticket, `<${ticket}>`],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatLine } from '../../../../source/base/text/render.ts';
-import { recordFacts } from '../../../../source/change/describe/record.ts';
+import { changeMarkdown, recordFacts } from '../../../../source/change/describe/record.ts';
 import { type ChangeEvidence, reconcileRecord } from '../../../../source/change/history/reconcile.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import { type LockNote, noteOfRecord } from '../../../../source/lock/note.ts';
@@ -132,4 +132,19 @@ it.each<readonly [string, ChangeEvidence, readonly string[]]>([
   ],
 ])('the ticket of whoever began a change claims only what is known: %s', (_, evidence, rows) => {
   expect(ticket(evidence)).toEqual(rows);
+});
+
+it.each<readonly [string, ChangeEvidence, RegExp]>([
+  [
+    'nobody has gone on',
+    { lock: { kind: 'left-behind', record: lockRecord } },
+    /Start weave on h6 \| not started \|$/,
+  ],
+  ['ben has finished it', after(finished), /Configure h6.*\n.*This log ends here \| \|$/],
+  ['ben is at work on it', { lock: { kind: 'held', record: byBen } }, /Configure h6.*\n.*This log ends here/],
+])('a ticket calls a step not started only if that still holds: %s', (_, evidence, lastRows) => {
+  const change = playChange(procedureFor('add-peer', host('h6'))).until('launch', 'ready');
+  const record = buildChangeRecord(change.snapshot().log);
+  const lines = record ? changeMarkdown(reconcileRecord(record, evidence)) : [];
+  expect(lines.filter((line) => line.startsWith('|')).join('\n')).toMatch(lastRows);
 });
