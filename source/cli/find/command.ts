@@ -1,5 +1,6 @@
 import { Option } from 'commander';
 import { clean } from '../../base/text/clean.ts';
+import { plural } from '../../base/text/formatting.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describeContainerRow } from '../../cluster/containers/listing.ts';
@@ -44,7 +45,8 @@ const findPage = (view: ClusterView, search: ContainerSearch): readonly string[]
     return [nameWithAddress(view, host), name, container.id, addresses, attached, dnsNames];
   });
   const table = formatTable([['HOST', 'CONTAINER', 'ID', 'ADDRESS', 'ATTACHED', 'DNS NAMES'], ...rows]);
-  const notes = isExact ? searchNotes : [`No container matches "${query}" exactly.`, ...searchNotes];
+  const inPart = `${plural(matches.length, 'container matches', 'containers match')} "${query}" in part.`;
+  const notes = isExact ? searchNotes : [inPart, ...searchNotes];
   return notes.length === 0 ? table : [...table, '', ...notes];
 };
 

@@ -35,6 +35,12 @@ it('says on which host a container runs', async () => {
   ]);
 });
 
+it('counts the containers that match in part, and does not deny them', async () => {
+  const { code, stdout } = await run('find', '.', ...cluster);
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/^\d+ containers match "\." in part\.$/m)]);
+  expect(stdout).not.toContain('No container');
+});
+
 it('ends with 1 for an unused address, and names its owner', async () => {
   expect(await run('find', '10.40.9.9', ...cluster)).toMatchObject({
     code: 1,
