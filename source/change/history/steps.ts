@@ -23,8 +23,12 @@ export type RecordedStep = {
   /** The title with its hosts as data. */
   readonly heading: Message;
   readonly result: string;
+  /** Its failures that `result` no longer tells, since the step was then retried, skipped or done by hand. */
+  readonly earlierFailures: readonly { readonly at: string; readonly result: string }[];
   /** Whether the step succeeded, or was skipped on purpose. */
   readonly fine: boolean;
+  /** Whether the log has more of it than that the change arrived there. */
+  readonly hasBegun: boolean;
   /** Whether it was carried out and verified on at least one host, and every host that it reached has a result. */
   readonly wasDone: boolean;
   /** Whether it was skipped on at least one host. */
@@ -197,7 +201,11 @@ const buildRecordedStep = (
     title: say(heading),
     heading,
     result: summarizeResults(latest, fine) || textWithoutResults,
+    earlierFailures: results
+      .filter((result) => result.entry.kind === 'not-verified' && !latest.includes(result))
+      .map(({ at, text }) => ({ at, result: text })),
     fine,
+    hasBegun: results.length + sent.length > 0,
     wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
     isHostWork: latest.some(({ step }) => step.split(':')[0] === WORK_STEP_ID),
@@ -240,8 +248,13 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
       steps.at(-1)?.entries.push(...entries);
     }
   }
+  // A step that has not begun is left out if the change got further, since another console may have run it.
   // The plan leaves out what needs no change, too.
   return steps
     .map(({ title, entries }) => buildRecordedStep(title, entries, reader))
-    .filter(({ result, hosts }) => result !== NO_CHANGE_NEEDED || hosts.length > 0);
+    .filter(({ hasBegun }, index) => hasBegun || index === steps.length - 1)
+    .filter(
+      ({ result, hosts, earlierFailures }) =>
+        result !== NO_CHANGE_NEEDED || hosts.length > 0 || earlierFailures.length > 0,
+    );
 };
