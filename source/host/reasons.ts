@@ -112,6 +112,7 @@ export const REASONS = {
     'hook-undrained': 'The host is no longer drained, so weave was left alone. Try again.',
     'hook-beside-weave':
       'Weave runs or is about to start, as after a reboot, so the hook did not run. Stop weave there, and try again.',
+    'hook-unit-unclear': "Systemd doesn't say that weave has stopped, so the hook did not run. Try again.",
     'hook-changed': 'The hook %s has changed since you confirmed it, so nothing ran. Try again.',
     'weave-silent': "Weave doesn't answer, so no unit was started, and no name or address restored.",
     'marks-unwritten': "The list of removed peers, %s, can't be written and is unchanged. Check its disk.",

@@ -417,6 +417,8 @@ it.each([
   ['does not run while the start of weave is queued', 'ActiveState=inactive\nJob=57', 78],
   ['does not run while weave starts', 'ActiveState=activating\nJob=', 78],
   ['does not run beside weave', 'ActiveState=active\nJob=', 78],
+  ['does not run while weave stops', 'ActiveState=deactivating\nJob=', 78],
+  ['does not run if systemd says nothing', '', 78],
 ])('the hook patch %s', async (_, unit, code) => {
   const { peer, write, facts, run, read } = openHost();
   write(hookPath('patch'), '#!/bin/sh\n', 0o755);

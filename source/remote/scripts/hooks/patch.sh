@@ -12,6 +12,8 @@
 # After a reboot, weave's start may still wait in systemd's queue, where a reading takes it for stopped.
 case $(systemctl show -p ActiveState,Job -- "$2" </dev/null) in
 *Job=[1-9]* | *ActiveState=activ*) refuse 78 hook-beside-weave ;;
+*ActiveState=inactive* | *ActiveState=failed*) ;;
+*) refuse 78 hook-unit-unclear ;;
 esac
 keep patched "$change running" || refuse 78 job-unwritten "$state/patched"
 
