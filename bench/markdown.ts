@@ -8,8 +8,10 @@ export const figure = (value: number): string => {
 export const seconds = (ms: number): string => `${figure(ms / 1000)} s`;
 
 /** Formats a Markdown table. Its first row is the head. */
-export const table = ([head = [], ...rows]: readonly (readonly string[])[]): string =>
-  [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`).join('\n');
+export const table = ([head = [], ...rows]: readonly (readonly string[])[]): string => {
+  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
+};
 
 /** Replaces what stands between the marks `<!-- NAME -->` and `<!-- end -->` of a page. Throws if they are missing. */
 export const withSection = (page: string, name: string, text: string): string => {
