@@ -650,6 +650,11 @@ it.each([
     "h3 ends anna's hook-patch with exit code 78",
   ],
   [
+    'a removed host that a reboot brings back before its files are cleaned is reset again',
+    'seed 12000608 peers 3 spares 0 services hasty; 0s service kv:rare-check:unit:crashes:slow h2,h3; 0s hooks all; 100s remove anna h3; seen:drain#2+8s reboot h3 60s',
+    /anna sees reset-again verifying[^]*anna sees finished/,
+  ],
+  [
     'an old fault is warned of although the first poll of its host has failed',
     'seed 1 peers 3 sluggish; 0s drop-rule h3 200s; 70s restart anna h2; 70s cut anna h3 0s',
     'anna accepts: Traffic was already failing',

@@ -60,8 +60,8 @@ export const plants = {
   // A removal takes the list from a member, in place of the host that leaves.
   'member-retired': {
     file: 'source/change/procedures/remove.ts',
-    right: 'retireFilesSteps(plan, saved),\n      leave.finalStep',
-    wrong: 'retireFilesSteps({ ...plan, target: plan.others[0] }, saved), leave.finalStep',
+    right: 'retireFilesSteps(plan, saved)),\n      leave.finalStep',
+    wrong: 'retireFilesSteps({ ...plan, target: plan.others[0] }, saved)), leave.finalStep',
   },
   // The header overlooks the symptom of a missing link, and waits for its cause.
   'green-header': {

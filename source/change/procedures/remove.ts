@@ -43,7 +43,7 @@ function lastPeerChecklist(plan: TargetedInput): Checklist {
         }),
       ),
       leave.turn(saved),
-      ...retireFilesSteps(plan, saved),
+      ...leave.cleanUp(saved, retireFilesSteps(plan, saved)),
       finalCheck({ preconditions: [weaveFullyRemoved(id), unitDisabled(id)] }),
     ],
   };
@@ -85,7 +85,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       leave.turn(saved),
       ...unlistSteps(plan, saved),
       ...askedWithLists(forgetSteps(plan, saved)),
-      ...retireFilesSteps(plan, saved),
+      ...leave.cleanUp(saved, retireFilesSteps(plan, saved)),
       leave.finalStep(saved, [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()]),
     ],
   };

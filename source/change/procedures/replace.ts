@@ -74,7 +74,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
         ),
       ),
       ...askedWithLists([...forgetSteps(afterJoin, saved), ...join.connect(saved)]),
-      ...retireFilesSteps(plan, saved),
+      ...leave.cleanUp(saved, retireFilesSteps(plan, saved)),
       leave.finalStep(saved, [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()]),
     ],
   };

@@ -27,17 +27,23 @@ import { answeringPeerReports, peerLabel } from '../checks/reports.ts';
 import { applicationsOn } from '../checks/running.ts';
 import { unitDisabled, warnIfNoUnit } from '../checks/service/service.ts';
 import { willReset } from '../checks/service/start.ts';
-import { changeState, removalState, type SavedState } from '../saved-state.ts';
+import { changeState, defineState, flagField, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { captureDependence, withOrphanedNamesCheck } from './aftermath.ts';
-import { finalCheck, step, waitUpTo } from './builders.ts';
+import { alsoSaving, finalCheck, step, waitUpTo } from './builders.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import type { Turn } from './turn.ts';
+import type { Step } from './step.ts';
+import type { ChecklistItem, Turn } from './turn.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
 
 // How a running peer leaves the cluster, for `remove` and `replace`. Its systemd unit is disabled, and then `weave
 // reset` hands the IP addresses that it owns over to another peer. For a dead peer, see `dead-peer.ts`.
+
+const state = defineState({
+  /** Set if weave ran on the host after its reset. */
+  isBack: flagField('runs-again'),
+});
 
 /** How many names of containers, and of units, the lock record gets. */
 const MAX_SAVED_NAMES = 50;
@@ -62,6 +68,11 @@ const isHandoverFinal = (context: CheckContext, id: HostAddress, others: readonl
   const seesUnaskedPeer = reports.some(({ peers }) => peers.some(({ name }) => !names.has(name)));
   return others.length === 0 || (!seesUnaskedPeer && sameRing(others).run(context).level === 'pass');
 };
+
+function runsWeave(context: CheckContext, id: HostAddress): boolean {
+  const { report, facts } = lookUpHost(context, id);
+  return report !== null || (facts?.unit.known === true && facts.unit.value.active === 'activating');
+}
 
 function runningStarters(context: CheckContext, id: HostAddress): readonly string[] {
   const facts = applicationsOn(context, id);
@@ -103,6 +114,8 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     label: () => msg`reset ${hostRef(id)}`,
     why: `${result} The unit is disabled first, or a reboot would bring it back as a cluster of its own.`,
   };
+  const ownsNothing = (context: CheckContext) =>
+    isLast || addressesHandedOver(id, others).run(context).level === 'pass';
   const unlessReset = (check: Check) => passesIf((context) => isReset(lookUpHost(context, id)), check);
   // Steps with the same group and the same word to type are confirmed together.
   const asOneQuestion = (saved: SavedState) => ({
@@ -110,6 +123,49 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     reads: readsOn([id], 'placement'),
     advice: (context: CheckContext) => describeMove(context, id),
     confirmWord: changeState.read(saved).confirmWord ?? id,
+  });
+  const resetStep = (saved: SavedState): Step =>
+    step({
+      id: 'reset',
+      title: msg`Reset weave on ${hostRef(id)}`,
+      label: msg`reset ${hostRef(id)}`,
+      why: result,
+      on: id,
+      ...(!isLast && { result: { what: msg`the addresses of ${hostRef(id)}`, on: others } }),
+      preconditions: [
+        ...handoverChecks,
+        ...(isLast ? [] : othersAreReady),
+        unitDisabled(id),
+        warnIfNoUnit(id),
+        readsOnlyFiles(allPeerListsEditable(others)),
+      ],
+      action: commandAction(() => weaveReset(peer), {
+        unchanged: [EXIT_WOULD_RESTART],
+        weave: 'resets',
+        traffic: isLast ? undefined : { hosts: all, only: id },
+      }),
+      postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
+      // The postconditions must keep passing for a round of gossip, or for just 5 s once the handover is final.
+      wait: waitUpTo(60_000, {
+        stableFor: gossipInterval,
+        whenFinal: { isFinal: (context) => isHandoverFinal(context, id, others), stableFor: 5_000 },
+      }),
+      ...asOneQuestion(saved),
+      undo: cannotUndo(isLast ? 'A new cluster has new addresses.' : 'To have the peer back, add it again.'),
+    });
+  const secondReset = (saved: SavedState): Step => ({
+    ...resetStep(saved),
+    id: 'reset-again',
+    title: msg`Reset weave on ${hostRef(id)} again: it is back`,
+    why: 'Something has started weave there since the reset, such as a unit that requires it.',
+    group: undefined,
+    isUrgent: true,
+    optional: 'only if you reset it yourself',
+    preconditions: [
+      // Only an owner of addresses needs an heir.
+      ...[...handoverChecks, ...othersAreReady].map((check) => passesIf(ownsNothing, check)),
+      warnOfContainersAtReset(id),
+    ],
   });
   return {
     /** The checks that another peer can take over its addresses now. */
@@ -145,38 +201,21 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         ...asOneQuestion(saved),
         reliesOn,
       }),
-      stop: step({
-        id: 'reset',
-        title: msg`Reset weave on ${hostRef(id)}`,
-        label: msg`reset ${hostRef(id)}`,
-        why: result,
-        on: id,
-        ...(!isLast && { result: { what: msg`the addresses of ${hostRef(id)}`, on: others } }),
-        preconditions: [
-          ...handoverChecks,
-          ...(isLast ? [] : othersAreReady),
-          unitDisabled(id),
-          warnIfNoUnit(id),
-          readsOnlyFiles(allPeerListsEditable(others)),
-        ],
-        action: commandAction(() => weaveReset(peer), {
-          unchanged: [EXIT_WOULD_RESTART],
-          weave: 'resets',
-          traffic: isLast ? undefined : { hosts: all, only: id },
-        }),
-        postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
-        // The postconditions must keep passing for a round of gossip, or for just 5 s once the handover is final.
-        wait: waitUpTo(60_000, {
-          stableFor: gossipInterval,
-          whenFinal: { isFinal: (context) => isHandoverFinal(context, id, others), stableFor: 5_000 },
-        }),
-        ...asOneQuestion(saved),
-        reliesOn,
-        undo: cannotUndo(
-          isLast ? 'A new cluster has new addresses.' : 'To have the peer back, add it again.',
-        ),
-      }),
+      stop: { ...resetStep(saved), reliesOn },
     }),
+    /**
+     * Returns the steps that clean the host's files. Until then, a start of weave joins it to the cluster again, as at a
+     * reboot with a unit that requires weave. A second reset follows in that case.
+     */
+    cleanUp: (saved: SavedState, retirement: readonly Step[]): readonly ChecklistItem[] => [
+      ...retirement.slice(0, -1),
+      ...retirement
+        .slice(-1)
+        .map((last) =>
+          alsoSaving(last, (context) => (runsWeave(context, id) ? state.write({ isBack: true }) : {})),
+        ),
+      ...(state.read(saved).isBack ? [{ stop: secondReset(saved) }] : []),
+    ],
     /** Returns the final check, with these conditions. */
     finalStep: (saved: SavedState, preconditions: readonly Check[]) =>
       withOrphanedNamesCheck(finalCheck({ preconditions }), saved, id, others),

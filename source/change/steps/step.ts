@@ -133,7 +133,7 @@ export type Step = {
   readonly observe?: (context: CheckContext, since: Millis) => SavedState;
   /** Set if its checks must pass on evidence from after its question, and after any wait. */
   readonly rechecksAfterWait?: true;
-  /** Set on a first step that ends an ongoing harm, and so comes before the first traffic test. */
+  /** Set on a stop that ends an ongoing harm. It has no drain, and as a first step comes before the first traffic test. */
   readonly isUrgent?: true;
   /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */
   readonly needsWeave?: true;
