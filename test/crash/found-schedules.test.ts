@@ -652,7 +652,7 @@ it.each([
   [
     'a removed host that a reboot brings back before its files are cleaned is reset again',
     'seed 12000608 peers 3 spares 0 services hasty; 0s service kv:rare-check:unit:crashes:slow h2,h3; 0s hooks all; 100s remove anna h3; seen:drain#2+8s reboot h3 60s',
-    /anna sees reset-again verifying[^]*anna sees finished/,
+    /anna sees reset-again verifying.*anna sees finished/s,
   ],
   [
     'an old fault is warned of although the first poll of its host has failed',
