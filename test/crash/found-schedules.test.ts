@@ -650,9 +650,14 @@ it.each([
     "h3 ends anna's hook-patch with exit code 78",
   ],
   [
-    'a removed host that a reboot brings back before its files are cleaned is reset again',
-    'seed 12000608 peers 3 spares 0 services hasty; 0s service kv:rare-check:unit:crashes:slow h2,h3; 0s hooks all; 100s remove anna h3; seen:drain#2+8s reboot h3 60s',
+    'a removed host on which a config manager starts weave before its files are cleaned is reset again',
+    'seed 1 peers 3; 70s remove anna h3; ran:write-environment#1 ponder anna 20s; ran:write-environment#1 start-weave h3',
     /anna sees reset-again verifying.*anna sees finished/s,
+  ],
+  [
+    'a unit that requires weave, and was disabled as the plan advised, does not bring a removed host back at its reboot',
+    'seed 12000608 peers 3 spares 0 services hasty; 0s service kv:rare-check:unit:crashes:slow h2,h3; 0s hooks all; 100s remove anna h3; seen:drain#2+8s reboot h3 60s',
+    /retire-backups verifying\n.* anna comes to summary/,
   ],
   [
     'an old fault is warned of although the first poll of its host has failed',

@@ -75,6 +75,7 @@ export const hostFaults = {
     machine.files.write(hostPaths.environmentFile, managedFile ?? '');
     return machine.start();
   },
+  'start-weave': ({ machine }) => machine.start(),
   'write-back': ({ machine, managedFile }) => {
     if (managedFile !== null && machine.host.up) machine.files.write(hostPaths.environmentFile, managedFile);
   },

@@ -157,7 +157,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     ...resetStep(saved),
     id: 'reset-again',
     title: msg`Reset weave on ${hostRef(id)} again: it is back`,
-    why: 'Something has started weave there since the reset, such as a unit that requires it.',
+    why: 'Something has started weave there since the reset. If a config manager did, take the host out of it first.',
     group: undefined,
     isUrgent: true,
     optional: 'only if you reset it yourself',
@@ -204,8 +204,8 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
       stop: { ...resetStep(saved), reliesOn },
     }),
     /**
-     * Returns the steps that clean the host's files. Until then, a start of weave joins it to the cluster again, as at a
-     * reboot with a unit that requires weave. A second reset follows in that case.
+     * Returns the steps that clean the host's files. Until then, a start of weave joins it to the cluster again, and
+     * no plan can foresee that of a config manager. A second reset follows in that case.
      */
     cleanUp: (saved: SavedState, retirement: readonly Step[]): readonly ChecklistItem[] => [
       ...retirement.slice(0, -1),

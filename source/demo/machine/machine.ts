@@ -291,8 +291,8 @@ export class Machine {
     const { weaver } = this.host;
     if (weaver && restartsAtBoot(weaver))
       this.world.after(500, () => this.world.launch(this.host.id, weaver.options, weaver.version));
-    // A unit that requires weave starts it, even if it is disabled.
-    this.isStartQueued = this.enabled || this.services.some(({ requiresWeave }) => requiresWeave);
+    // An enabled unit that requires weave starts it, even if weave's own is disabled.
+    this.isStartQueued = this.enabled || this.services.some((one) => one.isEnabled && one.requiresWeave);
     if (!this.isStartQueued) return;
     this.world.after(1500, () => {
       this.isStartQueued = false;
