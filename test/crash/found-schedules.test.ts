@@ -651,7 +651,7 @@ it.each([
   ],
   [
     'a removed host on which a config manager starts weave before its files are cleaned is reset again',
-    'seed 1 peers 3; 70s remove anna h3; ran:write-environment#1 ponder anna 20s; ran:write-environment#1 start-weave h3',
+    'seed 1 peers 3 strict; 70s remove anna h3; ran:weave-reset#1+5s ponder anna 20s; ran:weave-reset#1+12s start-weave h3',
     /anna sees reset-again verifying.*anna sees finished/s,
   ],
   [

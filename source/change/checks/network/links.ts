@@ -216,7 +216,7 @@ export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[
 };
 
 /**
- * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `itsTargets` are the
+ * Checks that the peer `on` has no target for the removed host, and will not connect to it again. `itsTargets` are the
  * targets that may stand for that host.
  */
 export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: readonly string[]): Check => {
@@ -227,10 +227,10 @@ export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: read
     const name = removedPeerName(context, id);
     const isEndpointOfRemovedHost = (address: string) =>
       (removalState.read(context.saved).endpoints ?? []).includes(address);
-    // `weave forget` doesn't cancel an attempt that is under way, which takes two minutes if its packets vanish.
-    // Weave makes no further one unless another target leads to the host.
+    // `weave forget` ends neither a link, which the final check judges, nor an attempt that is under way, which can take
+    // two minutes. Weave makes no further one unless another target leads to the host.
     const isLastAttempt = ({ state, address }: Connection) =>
-      (state === 'connecting' || state === 'retrying') &&
+      state !== 'failed' &&
       !report.targets.some(
         (target) => weaveEndpoint(target) === address || isAddressOfHost(context, target, id),
       );

@@ -205,7 +205,8 @@ describe('after its reset', () => {
     ['a target for another peer is no obstacle', 'retrying', ['10.77.0.12'], ''],
     ['a target for another port of the host blocks', 'retrying', ['10.77.0.13:6790'], 'block forgotten:h1'],
     ['an attempt that weave will repeat blocks', 'failed', [], 'block forgotten:h1'],
-    ['a link blocks', 'established', [], 'block forgotten:h1'],
+    ['a link of a host that is back is left to the final check', 'established', [], ''],
+    ['a link that a target would renew blocks', 'established', ['10.77.0.13:6783'], 'block forgotten:h1'],
   ] as const)('after weave forget, %s', (_, state, targets, expected) => {
     const address = '10.77.0.13:6783';
     const connections = [{ address, outbound: true, state, info: '', peer: null, fault: null, retry: null }];
