@@ -111,6 +111,21 @@ it.each([
 });
 
 it.each([
+  ['finds that a peer has lost its script', { weave }, ['lost: h1: the script /bin/weave']],
+  ['accepts that a host gets another script when it joins', {}, []],
+])('%s', (_, containers, violations) => {
+  const withScript = (version: string) => ({
+    ...host,
+    files: { '/bin/weave': { ...file, text: `SCRIPT_VERSION=${version}` } },
+  });
+  const steps = [step('h1', [], 'copy /bin/weave and run weave launch')];
+  const plan = { procedure: 'add-peer', about: [], checks: [], steps } as unknown as PlanContent;
+  const before = { h1: { ...withScript('2.8.1'), containers: { ...containers, shop } } };
+  const after = { h1: withScript('2.9.0') };
+  expect(judgeChange({ ...words, plan, before, after, leaving: [] })).toEqual(violations);
+});
+
+it.each([
   ['nothing in another order of the peers', withFile({ text: file.text.replace('h1 h2', 'h2 h1') }), [], ''],
   ['a lost option', without('--nickname a '), [], 'lacks'],
   ['a new line', withFile({ text: `${file.text}A=1\n` }), [], 'still has'],

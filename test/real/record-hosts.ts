@@ -22,6 +22,9 @@ const UNITS = `systemctl show -p Id,UnitFileState,ActiveState,Restart $(cd /etc/
 
 const CONTAINERS = `docker ps -aq | xargs -r docker inspect -f '{{.Name}} {{.State.Pid}} {{.HostConfig.RestartPolicy.Name}}'`;
 
+/** Each `weave launch` installs these by itself. */
+const CNI_PLUGIN = /^\/(?:opt\/cni\/bin\/weave-[^/]*|etc\/cni\/net\.d\/10-weave\.conflist)$/;
+
 type Report = {
   readonly Router?: { readonly Name: string };
   readonly DNS?: {
@@ -57,7 +60,9 @@ async function recordHost(host: Host): Promise<HostRecord> {
     .filter(({ Origin }) => Origin === Router?.Name)
     .toSorted((a, b) => b.Tombstone - a.Tombstone);
   return {
-    files: Object.fromEntries(files.filter(([path]) => !isOfConsole(path))) as HostRecord['files'],
+    files: Object.fromEntries(
+      files.filter(([path]) => !isOfConsole(path) && !CNI_PLUGIN.test(path)),
+    ) as HostRecord['files'],
     units: Object.fromEntries(units),
     containers: Object.fromEntries(
       rowsOf(await output(CONTAINERS)).map(([name = '', pid, restart]) => [

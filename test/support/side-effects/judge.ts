@@ -274,7 +274,9 @@ function losses(observed: Observed): string[] {
     const words = without(ownWords(old, entries, taken), ownWords(now, entries, []));
     const ofFile = ([path, was]: [string, FileRecord]) => {
       const is = now.files[path];
-      if (mandate.script && isScript(was)) return [];
+      // A host that joins gets the script of the peers.
+      const joins = !old.containers[ROUTER] && !!now.containers[ROUTER];
+      if ((mandate.script || joins) && isScript(was)) return [];
       if (!is) return [!path.includes('.wants/') && path];
       const isClosed =
         is.mode === '600' && is.text !== was.text && /PASSWORD|SECRET|--password/.test(is.text);
