@@ -47,7 +47,7 @@ const searches: Record<
   readonly [invariant: string, seed: number]
 > = {
   'half-lock': ['locked', 25],
-  'lock-comes-back': ['locked', 57],
+  'lock-comes-back': ['locked', 172],
   'second-patch': ['patched-once', 17],
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
