@@ -126,6 +126,19 @@ it.each([
 });
 
 it.each([
+  ['accepts the announced end of a unit on a host that leaves', ['shop.service breaks.'], ['h1'], false],
+  ['finds the end of a unit that was not announced', [], ['h1'], true],
+  ['finds the announced end of a unit on a member', ['shop.service breaks.'], [], true],
+])('%s', (_, about, leaving, isFound) => {
+  const withShop = (isActive: boolean) => ({
+    h1: { ...host, units: { 'shop.service': { ...unit, isActive } } },
+  });
+  const plan = { procedure: 'remove-peer', about, checks: [], steps: [] } as unknown as PlanContent;
+  const found = judgeChange({ ...words, plan, before: withShop(true), after: withShop(false), leaving });
+  expect(found.includes('lost: h1: that shop.service runs')).toBe(isFound);
+});
+
+it.each([
   ['nothing in another order of the peers', withFile({ text: file.text.replace('h1 h2', 'h2 h1') }), [], ''],
   ['a lost option', without('--nickname a '), [], 'lacks'],
   ['a new line', withFile({ text: `${file.text}A=1\n` }), [], 'still has'],

@@ -95,6 +95,6 @@ export const addressIn = (site: Site, plan: PlanContent, host: Host): string =>
 export const siteWords = async (site: Site): Promise<SiteWords> => ({
   entries: site.hosts.flatMap((host) => wordsOf(site, host)).flatMap((word) => [word, `${word}:6783`]),
   passwords: [
-    (await site.firstPeer.attempt('docker exec weave printenv WEAVE_PASSWORD')).stdout.trim(),
+    (await site.firstPeer.attempt(`docker exec weave sh -c 'echo "$WEAVE_PASSWORD"'`)).stdout.trim(),
   ].filter(Boolean),
 });

@@ -290,12 +290,15 @@ function losses(observed: Observed): string[] {
     const isReset = leaves || (mandate.resets && /weave reset/.test(shownOn(plan, host)));
     const isLost = (key: string) =>
       old.names[key] !== now.names[key] && (old.names[key] === 'listed' || now.names[key] === 'removed');
+    // A unit that requires weave ends with it.
+    const isAnnounced = (duty: string) =>
+      duty.endsWith('.service runs') && plan.about.some((text) => text.includes(duty.replace(' runs', '')));
     const isRevived = (key: string) => old.names[key] === 'removed' && now.names[key] === 'listed';
     return [
       ...Object.entries(old.files).flatMap(ofFile),
       words.length > 0 && `the words ${words.join(' ')}`,
       ...without(dutiesOf(old), dutiesOf(now)).map(
-        (duty) => !(leaves && duty.startsWith('weave ')) && `that ${duty}`,
+        (duty) => !(leaves && (duty.startsWith('weave ') || isAnnounced(duty))) && `that ${duty}`,
       ),
       ...(isReset ? [] : keysOf(old.names, now.names)).flatMap((key) => [
         isLost(key) && `the name ${key}`,
