@@ -234,6 +234,20 @@ const inProbe = (code: string) =>
     encoding: 'utf8',
   });
 
+it.each([
+  ['a link below the target', 'graphical.target.wants', 'yes'],
+  ['a link below an alias of the target', 'default.target.wants', 'yes'],
+  ['a link by which an alias requires it', 'runlevel5.target.requires', 'yes'],
+  ['a link below another target', 'multi-user.target.wants', 'no'],
+])('tells whether weave is enabled by a target, with %s', (_, folder, expected) => {
+  const links = `$root/etc/systemd/system/${folder}`;
+  const host = `root=$(mktemp -d) unit=weave.service; trap 'rm -r "$root"' EXIT; mkdir -p "${links}"; ln -s ../$unit "${links}"`;
+  const systemctl = 'systemctl() { echo Names=graphical.target runlevel5.target default.target; }';
+  expect(inProbe(`${host}; ${systemctl}; is_enabled_by graphical.target && printf yes || printf no`)).toBe(
+    expected,
+  );
+});
+
 it("reads every unit, and no secret, from the systemctl of CentOS 7, which gives up at a property that it doesn't know", () => {
   const old = `systemctl() { echo Id=a.service; [ "$2" != -p ] && printf '%s\\n' Environment=KEY=hunter2 '' Id=b.target; }`;
   expect(inProbe(`${old}; UNIT_PROPERTIES=Id,NRestarts; show_units a.service b.target`)).toBe(

@@ -182,6 +182,19 @@ emit_kept() {
   esac
 }
 
+# is_enabled_by UNIT: whether it wants weave by a link. `systemctl disable` removes that, but not a dependency in another
+# unit's file. The link may be below an alias of a target: systemd reports default.target as graphical.target.
+is_enabled_by() {
+  has_link "$1" && return
+  case $1 in *.target) ;; *) return 1 ;; esac
+  for other_name in $(linked_units Names "$($long_timeout systemctl show -p Names -- "$1")"); do
+    has_link "$other_name" && return
+  done
+  return 1
+}
+
+has_link() { [ -L "$root/etc/systemd/system/$1.wants/$unit" ] || [ -L "$root/etc/systemd/system/$1.requires/$unit" ]; }
+
 emit_applications() {
   emit_clients
   emit_kept kept-application applications
@@ -189,10 +202,8 @@ emit_applications() {
   # systemd forgets a stopped unit that nothing refers to, so those of a change are asked for by name.
   [ -z "$kept" ] || kept=$(printf '%s\n' "$kept" | awk '/^st(opp|art)ed [A-Za-z0-9:_.@\\-]+( |$)/ { print $2 }')
   read_related_units $services $more_units $kept || { emit_unknown related-units show-failed $?; related=; }
-  # `systemctl disable` removes these links, but not a dependency in another unit's file.
   for name in $(linked_units 'WantedBy|RequiredBy' "$own"); do
-    folder=$root/etc/systemd/system/$name
-    if [ -L "$folder.wants/$unit" ] || [ -L "$folder.requires/$unit" ]; then emit enabled-by "$name"; fi
+    if is_enabled_by "$name"; then emit enabled-by "$name"; fi
   done
 
   renew_gate
