@@ -18,7 +18,7 @@ const boxTitle = (text: string): string => /┏━ (.*?) ━*┓/.exec(text)?.[1
 export const nextKey = (text: string): string | undefined => {
   if (/read to the end/i.test(text)) return ' ';
   const keyBar = text.split('\n').at(-1) ?? '';
-  return /^ ?([ay]) \w/.exec(keyBar)?.[1];
+  return /^ ?([ay](?= \w)|d(?= work is done))/.exec(keyBar)?.[1];
 };
 
 /** Types letter by letter, since pasted text answers nothing. */
@@ -30,9 +30,6 @@ const typeWord = async (screen: Screen, word: string): Promise<void> => {
   screen.type('\r');
   await screen.until((text) => !text.includes('to confirm: '));
 };
-
-const isAtMaintenance = (operator: Operator): boolean =>
-  /^work\b/.test(operator.journal().findLast((entry) => entry.kind === 'arrived')?.step ?? '');
 
 /**
  * Accepts each warning and confirms each step, until the change has ended or asks a question that `staysOpen`.
@@ -70,7 +67,7 @@ export const confirmSteps = async (
     operator.see(text);
     if (staysOpen?.(text)) return;
     if (word) await typeWord(screen, word);
-    else if (pendingWork && key === 'y' && isAtMaintenance(operator)) {
+    else if (pendingWork && key === 'd') {
       await pendingWork();
       pendingWork = undefined;
     } else if (key) {
