@@ -5,6 +5,7 @@ import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
 import { connectionsOf, environmentFile, waitForCluster } from '../../scripts/lab/weave.ts';
 import { describeFinding, type Finding } from './operator.ts';
+import { siteWords } from './record-hosts.ts';
 import type { Site } from './site.ts';
 
 /** Every container reaches all that it should, by address and by name. */
@@ -39,6 +40,8 @@ export const expectNoFalseFinding = async (site: Site): Promise<void> => {
   const trueIds = ['host-slow', ...layout.trueFindings];
   // Of two peers, one that names the other has a full list, so it is the other's list that is wrong.
   if (!layout.listsAllPeers && layout.peers - peersDown.length === 2) trueIds.push('list-drift');
+  const hasLostPeer = site.hosts.slice(0, layout.peers).some((host) => !site.peers.includes(host));
+  if (hasLostPeer && (await siteWords(site)).passwords.length > 0) trueIds.push('password-outside');
   for (const command of ['status', 'traffic']) {
     const { code, findings } = await operator.findings(command);
     const untrue = findings.filter((one) => !trueIds.includes(one.id) && !isAboutPeerDown(one));
