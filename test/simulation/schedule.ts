@@ -100,7 +100,7 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `split`, `reboot`, `die`: hosts are cut off from the others, lose power for a while, or lose it for good.
  * - `udp`: a host loses all UDP. As after a `split`, weave reports its links as established for up to a minute.
  * - `come-back`: a dead host is powered on after all, or a config manager starts weave on one that was removed.
- * - `start-weave`: it starts the unit, with the files as they are.
+ * - `start-weave`: it starts the unit, with the files as they are. No mode draws this: it is timed to one step of a removal.
  * - `kill`, `hang`: weave gets SIGKILL or SIGSTOP.
  * - `reinstall`: a host is installed again, half of the time with its old machine id.
  * - `offline`, `drift`, `write-back`: a host can't pull images, somebody edits its config files, or it gets its first PEERS back.

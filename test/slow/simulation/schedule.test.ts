@@ -20,11 +20,12 @@ it('plays the same run from the same seed or its printed schedule, whatever was 
   expect(other.lines).not.toEqual(first.lines);
 });
 
-it('generates every kind of event', () => {
+it('generates every kind of event, but for the one that only written schedules use', () => {
   const events = [generate, generateBadDay, generateLife, generateServices, generateReturns].flatMap((draw) =>
     Array.from({ length: 500 }, (_, seed) => draw(seed).events).flat(),
   );
-  expect(new Set(events.map(({ verb }) => verb))).toEqual(new Set(verbs));
+  const drawn = new Set(events.map(({ verb }) => verb));
+  expect(verbs.filter((verb) => !drawn.has(verb))).toEqual(['start-weave']);
 });
 
 it.each(['names', 'two-networks'] as const)('generates runs with the trait %s', (trait) => {
