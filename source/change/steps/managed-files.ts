@@ -10,7 +10,7 @@ import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { warn } from '../checks/result.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
-import { commandOf } from './step.ts';
+import { commandOf, resetHostsOf } from './step.ts';
 
 // If a tool such as Ansible or Puppet manages a file that a change edits, the tool's next run undoes the edit. So the
 // plan warns of it, and the record of the finished change lists the lines to copy into the tool.
@@ -47,11 +47,12 @@ export const warnOfManagedFiles = (planned: StepPlanner): Check =>
 
 /**
  * Returns the state to save for `managedLines`. The record shows the files of only one host as an example: the last
- * host on which a managed file is edited.
+ * host on which a managed file is edited. One that stays is preferred, since a host that leaves loses its peer list.
  */
 export const captureManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);
-  const host = edits.at(-1)?.on;
+  const leaving = resetHostsOf(planned(context).steps);
+  const host = (edits.findLast(({ on }) => !leaving.includes(on)) ?? edits.at(-1))?.on;
   if (host === undefined) return {};
   const paths = new Set(edits.filter(({ on }) => on === host).map(({ path }) => path));
   const tools = joinDistinct(edits.map(({ tool }) => tool));

@@ -102,14 +102,18 @@ it('warns before a restart by a unit that resets weave', async () => {
   );
 });
 
-it('warns once of a managed file, and ends the record with its line', async () => {
+it.each<[string, Change, string[]]>([
+  ['add', add, [h1, h2, h3, h4]],
+  ['remove', remove, [h1, h2]],
+  ['replace', { kind: 'replace-peer', target: h3, newHosts: [h4] }, [h1, h2, h4]],
+])("warns once of a managed file, and ends the record with a member's line: %s", async (_, change, peers) => {
   const { attempt } = await siteWith({ ...guide, header: 'Ansible', password: 'file' });
-  const done = await attempt(remove);
+  const done = await attempt(change);
   expect(flat(done).match(/managed by Ansible, whose next run will undo this change/g)).toHaveLength(1);
   const record = buildChangeRecord(done.log);
   expect(record && changePage(record).slice(-2)).toEqual([
     '  # /etc/sysconfig/weave',
-    `  PEERS="${h1} ${h2}"`,
+    `  PEERS="${peers.join(' ')}"`,
   ]);
 });
 
