@@ -595,6 +595,11 @@ it.each([
     'A sync also takes 10.0.0.2 out of PEERS',
   ],
   [
+    'no advice to sync drops a new machine that has joined at the address of a removed one',
+    'seed 12000628 peers 4 names literal colleague; seen:calm#1+0s die h2; seen:calm#2+0s die h1; seen:calm#3+0s new-machine h1; seen:calm#3+20s add anna h1; seen:calm#4+20s hand-remove h1; seen:calm#4+40s hand-reboot h1; seen:calm#5+20s hand-add h1; seen:calm#5+40s new-machine h2; seen:calm#5+60s hand-add-halfway h2',
+    'A sync also takes db1.b.example out of PEERS',
+  ],
+  [
     'the sync that is to list a host everywhere has a source that lists it',
     'seed 20 peers 3 spares 2 literal colleague; seen:calm#1+0s remove anna h2; seen:calm#2+0s hand-add h2; seen:calm#4+20s hand-add-short h5',
     'If it is meant to be a peer: weave-console sync h5',

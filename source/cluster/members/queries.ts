@@ -99,10 +99,11 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
       const isOpen = stage === 'unclear' || evidence === 'data-lost' || evidence === 'minority-listed';
       return isOpen && listingPeers(view, id).lacking.length > 0;
     });
-  const returned = outsidersIn(view, 'removed')
+  const outsiders = view.outside
     .map(({ peer }) => peer.address)
+    .filter((id) => stageOf(view, id).evidence !== 'running-change')
     .filter((id) => hasJoined(view, id) && listingPeers(view, id).listing.length > 0);
-  return [...members, ...returned];
+  return [...members, ...outsiders];
 });
 
 /** Returns the entries of a minority's PEERS that mean no known host, but a peer that is linked. */
