@@ -25,11 +25,13 @@ export function harmOf({ kind, target, newHosts = [] }: Offer, view: ClusterView
   ];
   const back = joining.find((address) => history.gone.has(address));
   if (back) return `brings the removed ${back} back`;
+  // A sync writes only the files of hosts that have a row.
+  const synced = members.filter(({ words }) => view.peers.some(({ id }) => words.includes(id)));
   const isDropped = ({ address, weaver }: typeof host) =>
     weaver !== null &&
     address !== host.address &&
     !listOf().includes(address) &&
-    members.some((on) => listOf(on).includes(address));
+    synced.some((on) => listOf(on).includes(address));
   const dropped = kind === 'align' ? members.find(isDropped) : undefined;
   if (dropped) return `takes the working ${dropped.id} out of PEERS`;
   const stops = ['remove-peer', 'reclaim-peer', 'wipe-peer'].includes(kind);
