@@ -45,13 +45,9 @@ const answer = async (screen: ConsoleProcess): Promise<void> => {
 
 /** Waits until an answered question has left the screen. If it stays for long, the answer is given again. */
 const untilTaken = async (screen: ConsoleProcess, answered: string | undefined): Promise<void> => {
-  for (;;) {
-    const againAt = performance.now() + 5000;
-    const isGone = (lines: Lines) => question(lines) !== answered;
-    await screen.until('the effect of the answer', (lines) => isGone(lines) || performance.now() > againAt);
-    if (isGone(screen.lines())) return;
-    await answer(screen);
-  }
+  const taken = screen.until('the effect of the answer', (lines) => question(lines) !== answered);
+  // A refused answer may leave the screen as it is, so only a timer can tell.
+  while ((await Promise.race([taken, sleep(5000, 'refused')])) === 'refused') await answer(screen);
 };
 
 /**
