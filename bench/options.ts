@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 
 /** The parts whose tables are in docs/performance.md. */
-const usualParts = ['grid', 'refresh', 'idle', 'growth', 'changes', 'footprint'] as const;
-const otherParts = ['start', 'keys', 'add-growth', 'outage'] as const;
+const usualParts = ['grid', 'refresh', 'idle', 'growth', 'changes', 'outage', 'footprint'] as const;
+const otherParts = ['start', 'keys', 'add-growth'] as const;
 const partNames = [...usualParts, ...otherParts];
 export type PartName = (typeof partNames)[number];
 

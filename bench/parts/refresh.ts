@@ -1,6 +1,5 @@
 import { figure, table } from '../markdown.ts';
 import { startSession } from '../session.ts';
-import { conditions } from '../site/conditions.ts';
 import type { Site } from '../site/site.ts';
 import { each, median, repeat } from '../stats.ts';
 import { keepConnections, requireTools, timeTool, tools } from '../tools.ts';
@@ -39,8 +38,6 @@ export const refresh: Part = async ({ isQuick, rounds, withSite }) => {
     ...tools.map(({ name }, at) =>
       row(`${name} over kept connections`, ({ theirs }) => `${figure(theirs[at] ?? Number.NaN)} ms`),
     ),
-    row("the console's time in round trips", ({ ours }) => figure(ours / conditions.roundTrip)),
-    row('times faster than the faster tool', ({ ours, theirs }) => figure(Math.min(...theirs) / ours)),
   ]);
   return { values, text };
 };
