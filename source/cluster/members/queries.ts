@@ -99,6 +99,7 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
       const isOpen = stage === 'unclear' || evidence === 'data-lost' || evidence === 'minority-listed';
       return isOpen && listingPeers(view, id).lacking.length > 0;
     });
+  // Whoever started the running change has decided about its hosts.
   const outsiders = view.outside
     .map(({ peer }) => peer.address)
     .filter((id) => stageOf(view, id).evidence !== 'running-change')
