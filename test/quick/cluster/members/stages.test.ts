@@ -8,7 +8,7 @@ import type { ClusterView } from '../../../../source/cluster/cluster-view.ts';
 import { renderForView } from '../../../../source/cluster/describe/names.ts';
 import { currentNaming } from '../../../../source/cluster/describe/naming.ts';
 import { syncSources } from '../../../../source/cluster/describe/sync-sources.ts';
-import { isGone, lockMembers } from '../../../../source/cluster/members/queries.ts';
+import { isGone, lockMembers, undecidedPeers } from '../../../../source/cluster/members/queries.ts';
 import { NO_HOST } from '../../../../source/cluster/members/removed-peers.ts';
 import { stageOf } from '../../../../source/cluster/members/stages.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
@@ -244,6 +244,19 @@ it.each([
     change: runningChange(kind, d),
   });
   expect(stageOf(view, d).stage).toBe(stage);
+});
+
+it.each([
+  ['is undecided if no change runs', null, [d]],
+  ['is not undecided while a change adds it', runningChange('add-peer', d), []],
+])('a host without a row that has joined, and that one peer lists, %s', (_, change, expected) => {
+  const view = buildView('c', hostsOf({ weave: 'linked', changes: [removed], listedOn: 'ad' }), {
+    now: 1000,
+    previous: viewOf({ weave: 'reset', changes: [removed] }),
+    change,
+  });
+  expect(view.outside.map(({ peer }) => peer.address)).toEqual([d]);
+  expect(undecidedPeers(view)).toEqual(expected);
 });
 
 describe('a host that the config lacks', () => {
